@@ -51,8 +51,8 @@ it.each([
 			now += 20;
 		},
 	],
-])('delivers 32 packets and those of 50 ms more in each turn, in order, if a listener %s', async (_, listener) => {
-	expect(await read(80, listener)).toEqual({ perTurn: [35, 35, 10], delivered: numbers(80), faults: {} });
+])('delivers 32 packets and those of 200 ms more in each turn, in order, if a listener %s', async (_, listener) => {
+	expect(await read(100, listener)).toEqual({ perTurn: [42, 42, 16], delivered: numbers(100), faults: {} });
 });
 
 it('lets the code that awaits a packet continue before it delivers the next one', async () => {
@@ -66,21 +66,28 @@ it('lets the code that awaits a packet continue before it delivers the next one'
 	expect(log).toEqual(numbers(80).flatMap((port) => [`packet ${port}`, `continuation ${port}`]));
 });
 
-it('does not let a new packet overtake those that wait', async () => {
+it('goes on with the waiting packets, in order, after 200 ms of other work in a turn that does not end', async () => {
 	const delivered: number[] = [];
 	const reader = new GroupReader(2, {}, ({ from }) => {
 		delivered.push(from.port);
-		now += 60;
-		// This is the first packet of the second turn, which has time for more.
-		if (from.port === 33) queueMicrotask(() => reader.add(0, packet(40)));
+		now += 50;
 	});
-	for (const port of numbers(40)) setImmediate(() => reader.add(0, packet(port)));
-	for (let turn = 0; turn < 4; turn++) await nextTurn();
-	expect(delivered).toEqual(numbers(41));
+	const counts: number[] = [];
+	for (const port of numbers(50)) setImmediate(() => reader.add(0, packet(port)));
+	for (const [index, otherWorkMs] of [199, 1].entries()) {
+		setImmediate(() => {
+			now += otherWorkMs;
+			reader.add(1, packet(50 + index));
+		});
+		setImmediate(() => counts.push(delivered.length));
+	}
+	for (let turn = 0; turn < 2; turn++) await nextTurn();
+	expect(counts).toEqual([36, 40]);
+	expect(delivered).toEqual(numbers(52));
 });
 
 it('drops and counts packets while 4 MiB wait', async () => {
-	const { delivered, faults } = await read(33 + 64 + 3, () => (now += 60), 64 * 1024 - 800);
+	const { delivered, faults } = await read(33 + 64 + 3, () => (now += 200), 64 * 1024 - 800);
 	expect(delivered).toEqual(numbers(33 + 64));
 	expect(faults).toEqual({ RECEIVE_QUEUE_FULL: 3 });
 });

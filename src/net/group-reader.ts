@@ -9,8 +9,11 @@ type Packet = Extract<NetworkInput, { type: 'packet' }>;
 
 /** Number of packets that libuv reads from a socket before the event loop continues (uv__udp_recvmsg). */
 export const PACKETS_PER_TURN = 32;
-/** A turn delivers as many packets as one socket would, however long they take, and further ones for this long. */
-const EXTRA_MS = 50;
+/**
+ * A turn delivers as many packets as one socket would, however long they take, and further ones for this long. That
+ * suffices for a full batch of every socket, unless listeners are slow.
+ */
+const EXTRA_MS = 200;
 /** The packets that have to wait for a later turn get as much room as in one socket, and are counted as it does. */
 const WAITING_BYTES_MAX = 4 * 1024 * 1024;
 const PACKET_OVERHEAD_BYTES = 800;
@@ -22,8 +25,10 @@ export class GroupReader {
 	readonly #read: number[];
 	readonly #waiting: Packet[] = [];
 	#waitingBytes = 0;
+	/** The packets of this turn, the time that those beyond one batch have taken, and when the last of those ended. */
 	#delivered = 0;
 	#extraMs = 0;
+	#extraEndedAt = 0;
 
 	constructor(sockets: number, faults: Faults, deliver: (packet: Packet) => void) {
 		this.#read = new Array(sockets).fill(0);
@@ -34,9 +39,12 @@ export class GroupReader {
 	/** Delivers a packet that the socket with this index has read, now or in a later turn. */
 	add(socket: number, packet: Packet): void {
 		this.#read[socket]!++;
-		if (this.#waiting.length === 0 && this.#extraMs < EXTRA_MS) this.#pass(packet);
-		else if (this.#waitingBytes >= WAITING_BYTES_MAX) countFault(this.#faults, 'RECEIVE_QUEUE_FULL');
-		else this.#postpone(packet);
+		if (this.#waitingBytes >= WAITING_BYTES_MAX) countFault(this.#faults, 'RECEIVE_QUEUE_FULL');
+		else {
+			this.#waiting.push(packet);
+			this.#waitingBytes += sizeOf(packet);
+		}
+		this.#deliverNext();
 	}
 
 	/** Whether packets are waiting here, or may be waiting in a socket, because it has read a full batch since the last call. */
@@ -46,38 +54,42 @@ export class GroupReader {
 		return hasFullBatch || this.#waiting.length > 0;
 	}
 
-	#postpone(packet: Packet): void {
-		this.#waiting.push(packet);
-		this.#waitingBytes += sizeOf(packet);
-		// One immediate for each packet, so that code that awaits a reply continues before the next message is delivered.
-		setImmediate(this.#passOldest);
-	}
-
-	readonly #passOldest = (): void => {
-		if (this.#extraMs >= EXTRA_MS) {
-			setImmediate(this.#passOldest);
-			return;
-		}
+	/**
+	 * Delivers the oldest packet if there is time, and then continues. Pending continuations run first, so that code that
+	 * awaits a reply sees it before the next message, as it does with one socket.
+	 */
+	readonly #deliverNext = (): void => {
+		if (this.#waiting.length === 0 || !this.#hasTime()) return;
 		const packet = this.#waiting.shift()!;
 		this.#waitingBytes -= sizeOf(packet);
-		this.#pass(packet);
-	};
-
-	#pass(packet: Packet): void {
 		this.#delivered++;
 		// Only a full batch ends the count, so that an idle node does not need an immediate for each packet.
 		if (this.#delivered === PACKETS_PER_TURN) setImmediate(this.#nextTurn);
-		if (this.#delivered > PACKETS_PER_TURN) {
-			const startedAt = monotonicMs();
-			// This includes what a listener does after an `await`, unless it waits for a timer or I/O.
-			afterMicrotasks(() => (this.#extraMs += monotonicMs() - startedAt));
-		}
+		if (this.#delivered > PACKETS_PER_TURN) this.#countExtraTime();
+		if (this.#waiting.length > 0) afterMicrotasks(this.#deliverNext);
 		this.#deliver(packet);
+	};
+
+	/** This includes what a listener does after an `await`, unless it waits for a timer or I/O. */
+	#countExtraTime(): void {
+		const startedAt = monotonicMs();
+		afterMicrotasks(() => {
+			this.#extraEndedAt = monotonicMs();
+			this.#extraMs += this.#extraEndedAt - startedAt;
+		});
+	}
+
+	#hasTime(): boolean {
+		// While 1,024 sockets are readable, as in a saturated server, libuv reads all of them up to 48 times before it runs
+		// an immediate (uv__io_poll). Pings must not wait for that, so other work also renews the time.
+		if (this.#extraMs >= EXTRA_MS && monotonicMs() - this.#extraEndedAt >= EXTRA_MS) this.#extraMs = 0;
+		return this.#extraMs < EXTRA_MS;
 	}
 
 	readonly #nextTurn = (): void => {
 		this.#delivered = 0;
 		this.#extraMs = 0;
+		this.#deliverNext();
 	};
 }
 

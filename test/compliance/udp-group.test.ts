@@ -239,7 +239,7 @@ describe('packets', () => {
 	it('are not delivered after the close, even if they have waited for a later turn', async () => {
 		let received = 0;
 		const { transport, port } = await open({}, () => {
-			blockTurn('even', 5);
+			blockTurn('even', 20);
 			if (++received === 60) void transport.close();
 		});
 		for (const socket of await Promise.all(Array.from({ length: 20 }, () => sender(HOST, port))))
