@@ -15,7 +15,7 @@ export const PACKETS_PER_TURN = 32;
  */
 const EXTRA_MS = 200;
 /** The packets that have to wait for a later turn get as much room as in one socket, and are counted as it does. */
-const WAITING_BYTES_MAX = 4 * 1024 * 1024;
+export const WAITING_BYTES_MAX: number = 4 * 1024 * 1024;
 const PACKET_OVERHEAD_BYTES = 800;
 
 export class GroupReader {

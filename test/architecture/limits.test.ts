@@ -16,6 +16,7 @@ import { HEADER_BYTES_MAX } from '../../src/mesh/messages/headers.ts';
 import { TOPIC_LIMITS } from '../../src/mesh/messages/running-calls.ts';
 import { COUNTED_TOPICS_MAX } from '../../src/mesh/messages/topic-statistics.ts';
 import { REGISTRY_LIMITS } from '../../src/mesh/registries/protocol.ts';
+import { WAITING_BYTES_MAX } from '../../src/net/group-reader.ts';
 import { STREAM_DEFAULTS } from '../../src/net/streams.ts';
 import { COUNTER_LIMITS } from '../../src/rate-limit/limits.ts';
 import { MAX_CACHED } from '../../src/ring/placement.ts';
@@ -46,6 +47,7 @@ const LIMITS: Readonly<Record<string, number | undefined>> = {
 	...prefixed('topics', TOPIC_LIMITS),
 	...prefixed('registries', REGISTRY_LIMITS),
 	...prefixed('counters', COUNTER_LIMITS),
+	'udp.waitingBytes': WAITING_BYTES_MAX,
 	'channels.frameBytes': LINK_FRAME_BYTES_MAX,
 	'messages.headerBytes': HEADER_BYTES_MAX,
 	'messages.countedTopics': COUNTED_TOPICS_MAX,
