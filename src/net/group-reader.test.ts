@@ -86,6 +86,20 @@ it('goes on with the waiting packets, in order, after 200 ms of other work in a 
 	expect(delivered).toEqual(numbers(52));
 });
 
+it('does not hold up later packets if fake timers delay the callbacks of process.nextTick', async () => {
+	const delayed: (() => void)[] = [];
+	const nextTick = vi.spyOn(process, 'nextTick').mockImplementation((callback) => delayed.push(callback as () => void));
+	let delivered = 0;
+	const reader = new GroupReader(1, {}, () => delivered++);
+	for (const port of numbers(40)) reader.add(0, packet(port));
+	await nextTurn();
+	nextTick.mockRestore();
+	now += 1_000;
+	for (const callback of delayed) callback();
+	reader.add(0, packet(40));
+	expect(delivered).toBe(41);
+});
+
 it('drops and counts packets while 4 MiB wait', async () => {
 	const { delivered, faults } = await read(33 + 64 + 3, () => (now += 200), 64 * 1024 - 800);
 	expect(delivered).toEqual(numbers(33 + 64));

@@ -25,8 +25,12 @@ export class GroupReader {
 	readonly #read: number[];
 	readonly #waiting: Packet[] = [];
 	#waitingBytes = 0;
-	/** The packets of this turn, the time that those beyond one batch have taken, and when the last of those ended. */
+	/**
+	 * The packets since the last turn that had a full batch. Other turns do not reset it, so that an idle node does not
+	 * need an immediate for each packet. The first turn of a burst can therefore deliver up to twice the usual amount.
+	 */
 	#delivered = 0;
+	/** The time that the packets beyond a full batch have taken in this turn, and when the last of them ended. */
 	#extraMs = 0;
 	#extraEndedAt = 0;
 
@@ -63,7 +67,6 @@ export class GroupReader {
 		const packet = this.#waiting.shift()!;
 		this.#waitingBytes -= sizeOf(packet);
 		this.#delivered++;
-		// Only a full batch ends the count, so that an idle node does not need an immediate for each packet.
 		if (this.#delivered === PACKETS_PER_TURN) setImmediate(this.#nextTurn);
 		if (this.#delivered > PACKETS_PER_TURN) this.#countExtraTime();
 		if (this.#waiting.length > 0) afterMicrotasks(this.#deliverNext);
@@ -74,6 +77,8 @@ export class GroupReader {
 	#countExtraTime(): void {
 		const startedAt = monotonicMs();
 		afterMicrotasks(() => {
+			// The fake timers of a test can delay this call beyond its turn, whose time must not be charged to a later one.
+			if (this.#delivered <= PACKETS_PER_TURN) return;
 			this.#extraEndedAt = monotonicMs();
 			this.#extraMs += this.#extraEndedAt - startedAt;
 		});

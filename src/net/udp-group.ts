@@ -9,7 +9,10 @@ import { errorCode } from './faults.ts';
 
 /** The largest and the default size of a group. */
 export const UDP_SOCKETS_MAX = 16;
-/** Further nodes of a process get one socket, so that hundreds of them need no more file descriptors. */
+/**
+ * Further nodes of a process get one socket, so that hundreds of them need no more file descriptors. Each worker thread
+ * counts separately, and a node that adds IPv6 counts twice.
+ */
 export const GROUPS_PER_PROCESS = 4;
 /** How often, and at which interval, a node that has closed its first socket tries to bind the port again. */
 const REBIND_ATTEMPTS = 25;
@@ -66,7 +69,8 @@ export async function replaceByGroup(
 		return { sockets };
 	} catch {
 		groups--;
-		// Without file descriptors or `reusePort`, one socket still works. If the port is taken, this has the usual error.
+		// Without file descriptors or `reusePort`, one socket still works. If another node has taken the port, this fails
+		// with the usual error, or finds another port if `port` is 0.
 		return { sockets: [await bind(port)], reason: 'bind' };
 	} finally {
 		lock.close();
