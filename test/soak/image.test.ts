@@ -10,7 +10,7 @@ import { buildImage, type Image, imageToolsPresent, removeBuild } from '../inter
 import { type Lookup, Lookups } from '../interop/support/image-lookups.ts';
 import { environmentOf, type LogLine, Pod } from '../interop/support/image-pod.ts';
 import { describeInNamespaces } from '../netns/support/describe.ts';
-import { type Host, Network } from '../netns/support/namespaces.ts';
+import { type Host, Network, run } from '../netns/support/namespaces.ts';
 import { Observer } from '../netns/support/observer.ts';
 import { kubeToolsPresent } from '../support/kube-tools.ts';
 import { Running } from '../support/running.ts';
@@ -96,6 +96,12 @@ describe.runIf(present)('soak: the image', () => {
 			expect(status).toMatch(/^CapEff:\t0+$/m);
 			expect(status).toMatch(/^NoNewPrivs:\t1$/m);
 			await expect(pod.exec(['node', '-e', 'fs.writeFileSync("/opt/longbow-mesh/x", "")'])).rejects.toThrow('EROFS');
+		});
+
+		it('binds its group of UDP sockets without privileges', async () => {
+			const [pod] = pods as [Pod];
+			const sockets = await run('ip', ['netns', 'exec', pod.host.namespace, 'ss', '-Hlnu', 'sport = :7946']);
+			expect(sockets.trim().split('\n')).toHaveLength(16);
 		});
 
 		it('has the Kubernetes client, the CLI and a health check that passes', async () => {
