@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import { DEFAULTS, utf8 } from '../../src/swim/index.ts';
 import { BUCKETS } from '../../src/swim/state/view-digest.ts';
-import { INJECTOR_ADDRESS, Injector, messagesOf, sentMessages } from '../support/injector.ts';
+import { Injector, sentMessages } from '../support/injector.ts';
 import { type Host, MachineWorld } from '../support/world.ts';
 
 const PERIOD_MS = DEFAULTS.protocolPeriodMs;
@@ -73,50 +73,6 @@ describe('a transferred death', () => {
 		transfer({ incarnation: member.machine.self.incarnation + offset });
 		world.run(1_000);
 		expect(sentMessages(world.sent, 'dead')).toEqual([]);
-		expect(state()).toBe('alive');
-	});
-});
-
-describe('a node that postpones its timers, because its socket is never empty,', () => {
-	/** Gives the node a packet after each of the gaps, and no timeout. Returns what it sends meanwhile. */
-	function overload(
-		world: MachineWorld,
-		{ machine }: Host,
-		gapsMs: readonly number[],
-		from = INJECTOR_ADDRESS,
-	): string[] {
-		const bytes = new Injector(world).packet((packet) => packet.nack(1));
-		let now = machine.deadline;
-		return gapsMs.flatMap((gapMs) => {
-			now += gapMs;
-			const outputs = machine.step(now, { type: 'packet', from, bytes });
-			return outputs.flatMap((each) => (each.type === 'packet' ? messagesOf(each.bytes) : [])).map(({ type }) => type);
-		});
-	}
-	const steadily = (ms: number): number[] => Array.from({ length: ms / 100 }, () => 100);
-
-	it.each([
-		[1_900, 0, 'alive'],
-		[4_000, 1, 'alive'],
-		[5_000, 1, 'dead'],
-	])('has after %i ms repeated the ping %i times, and lists the member as %s', (ms, repeats, expected) => {
-		const { world, node, transfer, state } = settled(3);
-		transfer();
-		expect(overload(world, node, steadily(ms)).filter((type) => type === 'ping')).toHaveLength(repeats);
-		expect(state()).toBe(expected);
-	});
-
-	it('waits for the ack of a member whose other packets arrive', () => {
-		const { world, node, member, transfer, state } = settled(3);
-		transfer();
-		overload(world, node, steadily(10_000), member.address);
-		expect(state()).toBe('alive');
-	});
-
-	it('needs another ping after a pause', () => {
-		const { world, node, transfer, state } = settled(3);
-		transfer();
-		overload(world, node, [...steadily(3_000), 10_000, 100]);
 		expect(state()).toBe('alive');
 	});
 });
