@@ -44,13 +44,13 @@ export async function inTurns<T>(
 }
 
 /** Runs each side's program until `use` settles. */
-export async function withAll(
+export async function withAll<T>(
 	sides: readonly Side[],
-	use: (contenders: readonly Contender[]) => Promise<void>,
-): Promise<void> {
+	use: (contenders: readonly Contender[]) => Promise<T>,
+): Promise<T> {
 	const contenders = sides.map((side) => new Contender(side));
 	try {
-		await use(contenders);
+		return await use(contenders);
 	} finally {
 		await Promise.all(contenders.map((contender) => contender[Symbol.asyncDispose]()));
 	}
