@@ -40,6 +40,15 @@ describe('the timing check', () => {
 		});
 	});
 
+	it.each([
+		[3, 1, 'pass'],
+		[4, 2, 'pass'],
+		[3, 3, 'warn'],
+		[4, 1, 'warn'],
+	])('with %i refuted suspicions, %i of them of this node, has the result %s', (refuted, ofThisNode, result) => {
+		expect(judge(timing(2, { suspicions: refuted, refuted, ofThisNode }), DEFAULTS).result).toBe(result);
+	});
+
 	it('proposes no timeouts if this node is busy, but names its event loop', () => {
 		const found = judge(timing(3_800, { adapts: true, busy: 'this node is busy' }), DEFAULTS);
 		expect(found).toMatchObject({ result: 'warn', text: 'this node is busy; rtt p99 3.8s' });
