@@ -321,6 +321,15 @@ describe('a connection', () => {
 		expect(String((await call({}).next()).value)).toBe('first');
 	});
 
+	it('stays open after a missed ping until its other calls have ended', async () => {
+		const { tunnel, call } = await tunnelled();
+		const [stream, other] = [call({ streaming: true, keepAliveMs: 40 }), call({ timeoutMs: 2_000 })];
+		await Promise.all([stream.next(), other.next()]);
+		tunnel.silence();
+		await expect(stream.next()).rejects.toThrow('the server has not responded');
+		await expect(other.next()).rejects.toMatchObject({ code: 'DEADLINE_EXCEEDED' });
+	});
+
 	it('is kept after a call has timed out', async () => {
 		const { tunnel, call } = await tunnelled();
 		for await (const _ of call({})) break;
