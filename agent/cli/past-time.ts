@@ -3,7 +3,7 @@
 import { parseRfc3339, rfc3339 } from '../../src/status/index.ts';
 import { duration, type Kind } from '../config/index.ts';
 
-const LONGEST_MS = 3_650 * 86_400_000;
+const AGES = duration(0, 3_650 * 86_400_000);
 const CLOCK = /^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d)(?:\.(\d{1,3}))?)?$/;
 
 /**
@@ -11,14 +11,13 @@ const CLOCK = /^([01]?\d|2[0-3]):([0-5]\d)(?::([0-5]\d)(?:\.(\d{1,3}))?)?$/;
  * that second, `14:02` the end of that minute, but never a time after now.
  */
 export function pastTime(nowMs: number, utc: boolean): Kind<number> {
-	const ages = duration(0, LONGEST_MS);
 	const allowed = 'a time in the past, for example 14:02:31, 2026-11-22T14:02:31Z, or 10m for ten minutes ago';
 	return {
 		name: 'time',
 		allowed,
 		parse(text) {
 			if (typeof text !== 'string') return { allowed };
-			const age = ages.parse(text);
+			const age = AGES.parse(text);
 			if ('value' in age) return { value: nowMs - age.value };
 			const value = clockTime(text, nowMs, utc) ?? parseRfc3339(text);
 			// The end of the current second is still in the future.
@@ -26,6 +25,10 @@ export function pastTime(nowMs: number, utc: boolean): Kind<number> {
 		},
 		format: rfc3339,
 	};
+}
+
+export function isAge(text: unknown): boolean {
+	return typeof text === 'string' && 'value' in AGES.parse(text);
 }
 
 function clockTime(text: string, nowMs: number, utc: boolean): number | undefined {

@@ -7,11 +7,8 @@ import { type AgentClient, agentClient, flagValue } from './client.ts';
 import type { Command, Invocation } from './command.ts';
 import { CliError } from './errors.ts';
 import { missingMember } from './no-member.ts';
-import { pastTime } from './past-time.ts';
+import { isAge, pastTime } from './past-time.ts';
 import { newest, whyLines } from './why-lines.ts';
-
-/** No timestamp is later than this. */
-const END_OF_TIME_MS = Date.UTC(10_000, 0, 2);
 
 export const why: Command = {
 	name: 'why',
@@ -57,13 +54,13 @@ export const why: Command = {
 	},
 };
 
-/** The time of `--at`, by the clock of the agent. */
+/**
+ * The time of `--at`. Only an age counts from the clock of the agent. If that clock is slightly behind, it would take
+ * the caller's present time for the future, or for yesterday.
+ */
 async function askedTime(client: AgentClient, invocation: Invocation): Promise<number | undefined> {
-	const parse = (nowMs: number): number | undefined =>
-		flagValue(invocation, 'at', pastTime(nowMs, invocation.terminal.utc));
-	// Text that is no time at all is a usage error, also if no agent answers.
-	if (parse(END_OF_TIME_MS) === undefined) return undefined;
-	return parse(await readAgentTime(client));
+	const nowMs = isAge(invocation.options.at) ? await readAgentTime(client) : Date.now();
+	return flagValue(invocation, 'at', pastTime(nowMs, invocation.terminal.utc));
 }
 
 function notRecorded(name: string, text: string, cause: Error): CliError {

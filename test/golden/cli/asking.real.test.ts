@@ -170,9 +170,6 @@ it.each([
 	'ring --diff',
 	'why longbow-17',
 	'why longbow-03 --at 8s',
-	'why longbow-03 --at 14:02:10',
-	'why longbow-03 --at 2026-11-22T14:02:10Z',
-	'why longbow-03 --at 2026-11-22T14:30:00Z',
 ])('%s follows the clock of the agent, and not that of the caller', async (line) => {
 	onTestFinished(() => void vi.setSystemTime(NOW_MS));
 	const expected = await session(line);
@@ -182,9 +179,15 @@ it.each([
 	}
 });
 
-it('why rejects an invalid time before it contacts the agent', async () => {
+it.each(['14:05:00', '2026-11-22T14:05:00Z'])('why accepts %s, which only the agent has not reached', async (at) => {
+	onTestFinished(() => void vi.setSystemTime(NOW_MS));
+	vi.setSystemTime(NOW_MS + 3_600_000);
+	expect(await session(`why longbow-03 --at ${at}`)).toContain('longbow-03 was alive at 14:05:00.999.');
+});
+
+it.each(['noon', '2999-01-01T00:00:00Z'])('why rejects the time %s before it contacts the agent', async (at) => {
 	const env = { LONGBOW_ADDR: `127.0.0.1:${await freePort()}` };
-	expect(await run(['why', 'a', '--at', 'noon'], { isTTY: false, env })).toMatchObject({ code: 2 });
+	expect(await run(['why', 'a', '--at', at], { isTTY: false, env })).toMatchObject({ code: 2 });
 });
 
 it.each(Object.entries(LINES))('%s is covered as text and JSON, on a terminal and piped', (_command, lines) => {
