@@ -8,6 +8,8 @@ export function timeOfAgent(self: MemberObject | undefined): number {
 	return self?.LastSeen ? Date.parse(self.LastSeen) : Date.now();
 }
 
-export async function readAgentTime(client: AgentClient): Promise<number> {
-	return timeOfAgent(await client.identity());
+/** @throws {CliError} if the agent does not answer, or the signal aborts. */
+export async function readAgentTime(client: AgentClient, signal?: AbortSignal): Promise<number> {
+	const limits = signal && { timeoutMs: client.timeoutMs, signal };
+	return timeOfAgent(await client.call<MemberObject>('MeshIdentity', undefined, limits));
 }

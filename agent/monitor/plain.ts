@@ -13,8 +13,8 @@ import { feed } from './feed.ts';
 export type Since = { readonly seq: number } | { readonly ms: number } | undefined;
 
 /** Runs until Ctrl-C or SIGTERM; resolves to the exit code. */
-export async function printEvents({ terminal, json }: Invocation, client: AgentClient, since: Since): Promise<number> {
-	const fromMs = since && 'ms' in since ? (await readAgentTime(client)) - since.ms : Number.POSITIVE_INFINITY;
+export function printEvents({ terminal, json }: Invocation, client: AgentClient, since: Since): Promise<number> {
+	let fromMs = Number.POSITIVE_INFINITY;
 	let last: number | undefined = since && 'seq' in since ? since.seq : undefined;
 	let isLost = false;
 	const take = ({ self, events, last: newest, missed }: EventsObject): void => {
@@ -37,6 +37,11 @@ export async function printEvents({ terminal, json }: Invocation, client: AgentC
 		isLost = true;
 	};
 	return interruptible(async (stop) => {
+		try {
+			if (since && 'ms' in since) fromMs = (await readAgentTime(client, stop)) - since.ms;
+		} catch (error) {
+			if (!stop.aborted) throw error;
+		}
 		await feed<EventsObject>(client, 'MeshEvents', () => ({ since: last ?? 0, follow: true }), { take, lost }, stop);
 		return 0;
 	});

@@ -208,6 +208,17 @@ describe('monitor without a terminal', () => {
 		await watch(['--since', '10m'], agent.status, ['--import', anHourAhead]).sees(/node-a {2}alive/);
 	});
 
+	it('exits with 0 on Ctrl-C while it waits for the clock of the agent', async () => {
+		const agent = await startAgent('node-a');
+		const tunnel = await openTunnel(agent.status);
+		closers.push(tunnel.close);
+		agent.child.kill('SIGSTOP');
+		const monitor = watch(['--since', '10m', '--timeout', '1m'], tunnel.address);
+		await until('a connection', () => tunnel.connections() > 0);
+		expect(await monitor.end()).toBe(0);
+		agent.child.kill('SIGCONT');
+	});
+
 	it('prints one JSON object per event, and resumes after a sequence number', async () => {
 		const [a, b] = await startTwo();
 		const all = watch(['--json', '--since', '0'], a.status);
