@@ -132,11 +132,13 @@ export class Relays {
 	/**
 	 * Sends a TCP ping for the requester, and reports its result in an early nack. An accepted connection is reported at
 	 * once: if this node waited for the ack of a busy member, the requester would assume that this node has crashed too,
-	 * and believe the witnesses that were refused. The request stays open, so that the ack is still forwarded.
+	 * and believe the witnesses that were refused. The request stays open, so that the ack is still forwarded. If the
+	 * connection ends without an ack, a second nack withdraws the first, which would keep a crash from being recognised.
 	 */
 	#dial(slot: Slot, relay: Relay): HelperDial | 'none' {
-		const report = (result: PingResult): void => {
+		const report = (result: PingResult | 'none'): void => {
 			if (result === 'refused') this.#endSoon(slot, relay);
+			else if (result === 'none') this.#sendNack(relay);
 			else this.#nack(relay);
 		};
 		const dial = this.#dials.start(slot, report);
@@ -154,6 +156,10 @@ export class Relays {
 	#nack(relay: Relay): void {
 		if (!relay.owesNack) return;
 		relay.owesNack = false;
+		this.#sendNack(relay);
+	}
+
+	#sendNack(relay: Relay): void {
 		const packet = this.#context.codec.packet();
 		packet.nack(relay.requesterSeqNo, relay.dial === 'none' ? 'none' : relay.dial?.result);
 		this.#context.outbox.answer(relay.requester, relay.from, packet);
