@@ -1,10 +1,9 @@
 // Firewalls and proxies that refuse or reset connections, as the application sees them.
 
 import { describe, expect, it } from 'vitest';
-import { whyDocument } from '../../src/status/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { converged, startNodes } from '../support/simulated.ts';
-import { casesOfSuite, seedsOfSuite } from '../support/slow.ts';
+import { casesOfSuite } from '../support/slow.ts';
 
 const OTHERS = ['a', 'b', 'c', 'd'];
 const ALL = [...OTHERS, 'x'];
@@ -103,13 +102,18 @@ it('refusals do not count against a paused member while its watches stay open an
 		expect(reasons).not.toContainEqual(expect.objectContaining({ refusedBy: expect.anything() }));
 	}));
 
-it.each([[['a']], [['a', 'b']]])('a paused member stays suspect if %j see a reset, but c can connect', (peers) =>
+// After a reset, the verdict does not wait for a witness whose connection is accepted but not answered. A witness
+// whose outgoing connections pass a proxy sees the same for a crashed member, and must not delay its death.
+it.each([
+	['suspect', ['a']],
+	['dead', ['a', 'b']],
+])('a paused member is %s if its connections with %j are reset and refused, but c can connect', (state, peers) =>
 	runCluster({ seed: 1 }, async (cluster) => {
 		const [a] = await startNodes(cluster, ['a', 'b', 'c', 'x']);
 		await cluster.sleep(2_000);
 		cluster.link('x', peers, { tcp: 'reset' });
 		await pause(cluster, 4_000);
-		expect(a.member('x')?.state).toBe('suspect');
+		expect(a.member('x')?.state).toBe(state);
 	}),
 );
 
@@ -136,31 +140,3 @@ it.each([
 		expect([...dead]).toEqual(names);
 	},
 );
-
-/** Cuts the paths from a busy `x` to its peers with a reset. Returns the events of that type at the first peer. */
-async function resetPathsOfBusy(cluster: TestCluster, turnMs: number, peers: string[], type: 'suspect' | 'dead') {
-	await startNodes(cluster, ['a', 'b', 'c', 'x']);
-	await cluster.sleep(1_500);
-	cluster.busy('x', { turnMs });
-	await cluster.sleep(3_000);
-	const names: string[] = [];
-	cluster.node(peers[0]!).on(type, ({ name }) => names.push(name));
-	cluster.link('x', peers, { loss: 1, tcp: 'reset' });
-	await cluster.sleep(2_500);
-	return names;
-}
-
-describe.each(seedsOfSuite(20, 4))('with seed %i, a busy member that a witness reaches', (seed) => {
-	const options = { seed, onWarning() {} };
-
-	it('is not declared dead if its paths to two others are cut with a reset', () =>
-		runCluster(options, async (cluster) => {
-			expect(await resetPathsOfBusy(cluster, 300, ['a', 'b'], 'dead')).toEqual([]);
-		}));
-
-	it('is not suspected if its ack follows the nack of the witness, and `why` names the path', () =>
-		runCluster(options, async (cluster) => {
-			expect(await resetPathsOfBusy(cluster, 20, ['a'], 'suspect')).toEqual([]);
-			expect(whyDocument(cluster.node('a').status, 'x')?.likely.code).toBe('path');
-		}));
-});

@@ -28,23 +28,18 @@ export class HelperDials {
 	}
 
 	/**
-	 * Starts a TCP ping and calls `report` with its progress, which is `none` if an accepted connection ends without an
-	 * ack. To prevent port scanning, the member must have responded to this node at its current address and incarnation.
-	 * Returns undefined if no ping is sent.
+	 * Starts a TCP ping and calls `refused` on ECONNREFUSED. To prevent port scanning, the member must have responded to
+	 * this node at its current address and incarnation. Returns undefined if no ping is sent.
 	 */
-	start(slot: Slot, report: (result: PingResult | 'none') => void): HelperDial | undefined {
+	start(slot: Slot, refused: () => void): HelperDial | undefined {
 		const { table, config } = this.#context;
 		const contact = table.contact[slot]!;
 		if (!config.extensions || (contact & HAS_ANSWERED) === 0 || this.#open.size >= MAX_DIALS) return undefined;
-		const onResult = (result: PingResult | 'none'): void => {
+		const onResult = (result: PingResult): void => {
 			dial.result = result === 'refused' && (contact & Contact.listens) !== 0 ? 'closed' : result;
-			report(result);
+			if (result === 'refused') refused();
 		};
-		// A proxy accepts first, and closes if the member refuses. Its acceptance then says nothing about the member.
-		const onEnd = (failure: string | undefined): void => {
-			if (failure !== undefined && dial.result === 'accepted' && this.#open.has(dial)) onResult('none');
-		};
-		const stream = this.#streams.ping(table.identity(slot), this.#context.nextSeqNo(), onResult, onEnd);
+		const stream = this.#streams.ping(table.identity(slot), this.#context.nextSeqNo(), onResult);
 		if (stream === undefined) return undefined;
 		const dial: HelperDial = { stream, result: undefined };
 		this.#open.add(dial);

@@ -9,7 +9,7 @@ import { NO_SLOT, type Slot } from '../state/member-table.ts';
 import { RateLimiter } from '../state/rate-limiter.ts';
 import type { Stalls } from '../state/stalls.ts';
 import { Timer } from '../state/timers.ts';
-import type { PingResult, Streams } from '../streams/streams.ts';
+import type { Streams } from '../streams/streams.ts';
 import { type HelperDial, HelperDials } from './helper-dials.ts';
 
 interface Relay {
@@ -17,8 +17,7 @@ interface Relay {
 	/** Source address of the request's packet. */
 	readonly from: Address;
 	readonly requesterSeqNo: number;
-	/** Whether the requester has asked for a nack, and has not been sent one yet. */
-	owesNack: boolean;
+	readonly nack: boolean;
 	answerBy: Instant;
 	/** The stream ping that the requester asked for; `none` if it was not sent. */
 	dial: HelperDial | 'none' | undefined;
@@ -84,7 +83,7 @@ export class Relays {
 			requester,
 			from,
 			requesterSeqNo: message.seqNo,
-			owesNack: message.nack,
+			nack: message.nack,
 			answerBy: now + distances.nackMs(slot),
 			dial: undefined,
 		};
@@ -119,7 +118,10 @@ export class Relays {
 				continue;
 			}
 			this.#end(seqNo, relay);
-			this.#nack(relay);
+			if (!relay.nack) continue;
+			const packet = context.codec.packet();
+			packet.nack(relay.requesterSeqNo, relay.dial === 'none' ? 'none' : relay.dial?.result);
+			context.outbox.answer(relay.requester, relay.from, packet);
 		}
 	}
 
@@ -129,40 +131,17 @@ export class Relays {
 		this.#context.timers.clear(Timer.relay);
 	}
 
-	/**
-	 * Sends a TCP ping for the requester, and reports its result in an early nack. An accepted connection is reported at
-	 * once: if this node waited for the ack of a busy member, the requester would assume that this node has crashed too,
-	 * and believe the witnesses that were refused. The request stays open, so that the ack is still forwarded. If the
-	 * connection ends without an ack, a second nack withdraws the first, which would keep a crash from being recognised.
-	 */
+	/** Sends a TCP ping for the requester. If it is refused, the nack is sent early. */
 	#dial(slot: Slot, relay: Relay): HelperDial | 'none' {
-		const report = (result: PingResult | 'none'): void => {
-			if (result === 'refused') this.#endSoon(slot, relay);
-			else if (result === 'none') this.#sendNack(relay);
-			else this.#nack(relay);
+		const { table, timers } = this.#context;
+		const refused = (): void => {
+			const lastAckMs = Math.max(LAST_ACK_MS, 2 * table.distanceMs[slot]!);
+			relay.answerBy = Math.min(relay.answerBy, this.#context.now + lastAckMs);
+			timers.setEarlier(Timer.relay, relay.answerBy);
 		};
-		const dial = this.#dials.start(slot, report);
+		const dial = this.#dials.start(slot, refused);
 		if (dial) relay.answerBy = Math.max(relay.answerBy, this.#context.now + DIAL_TURNS * this.#stalls.lateMs);
 		return dial ?? 'none';
-	}
-
-	#endSoon(slot: Slot, relay: Relay): void {
-		const { table, timers, now } = this.#context;
-		const lastAckMs = Math.max(LAST_ACK_MS, 2 * table.distanceMs[slot]!);
-		relay.answerBy = Math.min(relay.answerBy, now + lastAckMs);
-		timers.setEarlier(Timer.relay, relay.answerBy);
-	}
-
-	#nack(relay: Relay): void {
-		if (!relay.owesNack) return;
-		relay.owesNack = false;
-		this.#sendNack(relay);
-	}
-
-	#sendNack(relay: Relay): void {
-		const packet = this.#context.codec.packet();
-		packet.nack(relay.requesterSeqNo, relay.dial === 'none' ? 'none' : relay.dial?.result);
-		this.#context.outbox.answer(relay.requester, relay.from, packet);
 	}
 
 	#end(seqNo: number, { dial }: Relay): void {
