@@ -49,8 +49,8 @@ describe.runIf(hasPackages('the PM2 recipe', 'pm2', 'express'))('pm2 reload', ()
 
 	it('with event streams and doubled signals fails no keep-alive request, and no member dies', async () => {
 		const observer = await startObserver('SIGINT');
-		const env = { MESH_SEEDS: observer.address, PORT_COUNT: `${2 * WORKERS}`, DRAIN_MS: `${DRAIN_MS}` };
-		const pm2 = await startPm2(await buildRecipe('test/manual/services/frameworks.ts'), env);
+		const variables = { MESH_SEEDS: observer.address, PORT_COUNT: `${2 * WORKERS}`, DRAIN_MS: `${DRAIN_MS}` };
+		const pm2 = await startPm2(await buildRecipe('test/manual/services/frameworks.ts'), { variables });
 		const isComplete = async () =>
 			observer.mesh.members.length === 1 + WORKERS && (await outcomeOf(`${pm2.url}/readyz`)).status === 200;
 		await until('the workers form a cluster', isComplete, 60_000);

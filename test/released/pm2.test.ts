@@ -26,7 +26,9 @@ await describeReleases(({ directory }) => {
 			writeFileSync(program, transformSync(recipe, { loader: 'ts' }).code);
 			mkdirSync(join(project, 'node_modules'));
 			symlinkSync(directory, library);
-			const pm2 = await startPm2(program);
+			// The oldest recipes close their channel to PM2 just before they exit. If PM2 collects metrics at that
+			// moment, it ends the worker with code 1, whichever version of the library runs.
+			const pm2 = await startPm2(program, { collectsMetrics: !recipe.includes('.disconnect()') });
 			const isComplete = async () => (await outcomeOf(pm2.url)).text.includes(`"members":${WORKERS}`);
 			await until('the workers form a cluster', isComplete, 60_000);
 

@@ -21,14 +21,21 @@ export interface Pm2 {
 	expectCleanExits(): Promise<void>;
 }
 
-export async function startPm2(program: string, variables: NodeJS.ProcessEnv = {}): Promise<Pm2> {
-	const [, flags] = /^pm2 start service\.js (.*)$/m.exec(read('docs/frameworks.md'))!;
+interface Pm2Options {
+	readonly variables?: NodeJS.ProcessEnv;
+	/** Whether PM2 collects metrics inside each worker, as it does by default. */
+	readonly collectsMetrics?: boolean;
+}
+
+export async function startPm2(program: string, { variables, collectsMetrics = true }: Pm2Options = {}): Promise<Pm2> {
+	const flags = /^pm2 start service\.js (.*)$/m.exec(read('docs/frameworks.md'))![1]!.split(' ');
+	if (!collectsMetrics) flags.push('--no-automation');
 	const home = mkdtempSync(join(tmpdir(), 'longbow-pm2-'));
 	const ports = { PORT: `${await freePort()}`, GOSSIP_PORT: `${await freePorts(2 * WORKERS)}` };
 	const env = { PATH: process.env.PATH, ...OFFLINE, PM2_HOME: home, ...ports, ...variables };
 	const pm2 = (...args: string[]): Running => new Running(process.execPath, [PM2, ...args], { env, title: 'pm2' });
 	const log = join(home, 'workers.log');
-	const daemon = pm2('start', program, ...flags!.split(' '), '--no-daemon', '--merge-logs', '--log', log);
+	const daemon = pm2('start', program, ...flags, '--no-daemon', '--merge-logs', '--log', log);
 	onTestFinished(async ({ task }) => {
 		if (task.result?.state === 'fail') console.error(daemon.output);
 		await daemon.end('SIGINT');
