@@ -51,6 +51,9 @@ const RELEASE_0_13_0: Release = { version: '0.13.0', commit: '111bd7e6dc85498aaf
 /** The last in which a witness whose connection is accepted sends no nack while it waits for the ack. */
 const RELEASE_0_14_0: Release = { version: '0.14.0', commit: '6d395e17721ee5f16342757bfc39105b7b4ba22c' };
 
+/** The first with `requestByKey`, which it sends to up to eight members. */
+const RELEASE_0_15_0: Release = { version: '0.15.0', commit: 'f672fbbab337b20dbb6c524c841bc3b6b29cf18b' };
+
 export const RELEASES_WITH_DETOURS: readonly Release[] = [
 	RELEASE_0_6_0,
 	RELEASE_0_7_0,
@@ -61,6 +64,7 @@ export const RELEASES_WITH_DETOURS: readonly Release[] = [
 	RELEASE_0_12_0,
 	RELEASE_0_13_0,
 	RELEASE_0_14_0,
+	RELEASE_0_15_0,
 ];
 
 export const RELEASES_WITH_DRAIN: readonly Release[] = [RELEASE_0_4_0, RELEASE_0_5_0, ...RELEASES_WITH_DETOURS];
