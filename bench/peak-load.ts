@@ -78,7 +78,7 @@ async function measureCell(cell: Cell): Promise<Row> {
 }
 
 async function checkGroups(): Promise<void> {
-	const transport = createNodeTransport({ host: HOST, port: 0, streams: false, udpSockets: UDP_SOCKETS_MAX });
+	const transport = createNodeTransport({ host: HOST, port: 0, streams: false });
 	await transport.open(() => undefined);
 	const hasGroup = transport.socketCount?.() === UDP_SOCKETS_MAX;
 	await transport.close();

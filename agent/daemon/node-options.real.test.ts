@@ -34,7 +34,7 @@ const CHANGES: Record<Exclude<Setting, ProviderSetting>, readonly [value: string
 	'gossip.deadOnRefusal': ['false', { deadOnRefusal: false }],
 	'gossip.indirectProbes': ['5', { indirectProbes: 5 }],
 	'gossip.packetBytes': ['1200', { packetBytes: 1_200 }],
-	'gossip.udpSockets': ['16', { udpSockets: 16 }],
+	'gossip.udpSockets': ['1', { udpSockets: 1 }],
 	'gossip.streams': ['false', { streams: false }],
 	'gossip.compat': ['serf', { compat: 'serf' }],
 	'gossip.tags': ['zone=a', { tags: { zone: 'a' } }],

@@ -41,7 +41,7 @@ function boundSockets(): number {
 }
 
 function transportOf(options: Partial<NodeTransportOptions> = {}): Transport {
-	const transport = createNodeTransport({ host: HOST, port: 0, streams: false, udpSockets: 16, ...options });
+	const transport = createNodeTransport({ host: HOST, port: 0, streams: false, ...options });
 	onTestFinished(() => transport.close());
 	return transport;
 }
@@ -83,9 +83,9 @@ async function sender(host: string, port: number): Promise<Socket> {
 
 describe('the number of sockets', () => {
 	it.each([
-		[undefined, 1],
+		[undefined, GROUP],
 		[4, Math.min(4, GROUP)],
-		[16, GROUP],
+		[1, 1],
 	])('of a node with udpSockets: %s is %i', async (udpSockets, sockets) => {
 		const mesh = await createMesh({ bindHost: HOST, port: 0, udpSockets });
 		onTestFinished(() => mesh.close());
@@ -276,9 +276,9 @@ it('a node asks a transport for its backlog through a proxy that binds only the 
 });
 
 it.each([
-	[undefined, 'udpSockets is 1'],
+	[1, 'udpSockets is 1'],
 	[16, HAS_GROUPS ? undefined : process.platform === 'linux' ? 'need Node.js 22.12' : 'only Linux'],
-])('the doctor finds long turns with udpSockets: %s, and gives the cause: %s', async (udpSockets, cause) => {
+])('the doctor finds long turns with udpSockets: %i, and gives the cause: %s', async (udpSockets, cause) => {
 	const mesh = await createMesh({ bindHost: HOST, port: 0, udpSockets });
 	onTestFinished(() => mesh.close());
 	const busy = setInterval(() => blockTurn('even', 200), 10);

@@ -48,10 +48,7 @@ const page = async (path: string, { address }: Host): Promise<string> => observe
 describe.runIf(present)('soak: the image', () => {
 	describeInNamespaces('in three namespaces', () => {
 		beforeAll(async () => {
-			const values = {
-				gossip: { discovery: { provider: 'dns' } },
-				extraEnv: [{ name: 'LONGBOW_GOSSIP_UDP_SOCKETS', value: '16' }],
-			};
+			const values = { gossip: { discovery: { provider: 'dns' } } };
 			[image, network, container] = await Promise.all([
 				buildImage(directory, build.signal),
 				Network.create({ hosts: MEMBERS + 1 }),

@@ -32,12 +32,7 @@ if (cluster.isPrimary) {
 	let transport;
 	process.on('message', async ({ openAt }) => {
 		if (openAt === undefined) return process.send((await transport.close()) ?? 'closed');
-		transport = createNodeTransport({
-			host: cluster.worker.id % 2 ? '0.0.0.0' : '127.0.0.1',
-			port,
-			streams: false,
-			udpSockets: 16,
-		});
+		transport = createNodeTransport({ host: cluster.worker.id % 2 ? '0.0.0.0' : '127.0.0.1', port, streams: false });
 		block(openAt - Date.now());
 		const result = await transport.open(() => undefined).catch(({ code }) => ({ code }));
 		process.send(result.port ?? result.code);
