@@ -5,6 +5,7 @@ import { member, query, rig, state } from '../../test/support/serf-rig.ts';
 import { type Member, utf8 } from '../swim/index.ts';
 import { fieldNames, MsgpackWriter } from '../wire/index.ts';
 import { decodeState } from './messages.ts';
+import { UNANSWERED_MAX } from './queries.ts';
 import { decodeRelay, encodeConflictResponse, encodeQueryResponse, encodeRelay } from './query-messages.ts';
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
@@ -157,5 +158,29 @@ describe('queries', () => {
 		serf.userMessage(query({ port: 53 }), undefined);
 		expect(sent).toEqual([]);
 		expect(serf.counters.ignored['bad-address']).toBe(3);
+	});
+});
+
+describe('a query whose sender is not known yet', () => {
+	const UNKNOWN = { id: 7, port: 8_000 };
+
+	it('is answered once and rebroadcast once, if it is repeated until the sender is known', () => {
+		const { serf, host, asked, sent, broadcasts } = rig();
+		const repeat = (): void => {
+			for (let copy = 0; copy < 2; copy++) serf.userMessage(query(UNKNOWN), undefined);
+		};
+		repeat();
+		expect([asked.length, sent.length]).toEqual([0, 0]);
+		Object.assign(host, { memberAt: () => member('other') });
+		repeat();
+		expect([asked.length, sent.length, broadcasts.length]).toEqual([1, 1, 1]);
+	});
+
+	it('is forgotten after too many later ones', () => {
+		const { serf, host, asked } = rig();
+		for (let time = 1; time <= UNANSWERED_MAX + 1; time++) serf.userMessage(query({ ...UNKNOWN, time }), undefined);
+		Object.assign(host, { memberAt: () => member('other') });
+		for (const time of [1, 2]) serf.userMessage(query({ ...UNKNOWN, time }), undefined);
+		expect(asked.map(({ time }) => time)).toEqual([2]);
 	});
 });

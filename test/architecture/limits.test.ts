@@ -20,6 +20,7 @@ import { WAITING_BYTES_MAX } from '../../src/net/group-reader.ts';
 import { STREAM_DEFAULTS } from '../../src/net/streams.ts';
 import { COUNTER_LIMITS } from '../../src/rate-limit/limits.ts';
 import { MAX_CACHED } from '../../src/ring/placement.ts';
+import { UNANSWERED_MAX } from '../../src/serf/queries.ts';
 import { LISTENER_LIMITS } from '../../src/serve/actions/messages.ts';
 import { MAX_ENTRIES } from '../../src/serve/actions/routes.ts';
 import { MAX_CONNECTIONS, MAX_KEPT_CONNECTIONS } from '../../src/serve/http/connections.ts';
@@ -61,6 +62,7 @@ const LIMITS: Readonly<Record<string, number | undefined>> = {
 	'events.lag': MAX_LAG,
 	'serfEvents.inFlight': WINDOW,
 	'serfEvents.queued': WAITING_MAX,
+	'serfQueries.unanswered': UNANSWERED_MAX,
 	'journal.pendingBytes': PENDING_BYTES_MAX,
 	'http.viewers': MAX_VIEWERS,
 	'http.connections': MAX_CONNECTIONS,
