@@ -3,7 +3,7 @@
 // It runs real processes, and needs Linux and Node.js 22.12 or later. `--only` selects rows by their first columns.
 
 import { parseArgs } from 'node:util';
-import { createNodeTransport, UDP_SOCKETS_MAX } from '../src/net/index.ts';
+import { createNodeTransport, socketControlOf, UDP_SOCKETS_MAX } from '../src/net/index.ts';
 import { type Cell, HOST, runCell } from '../test/support/peak-load/cell.ts';
 import { HAS_ROLE, runRole } from '../test/support/peak-load/roles.ts';
 import { Report, type Row } from './support/report.ts';
@@ -80,7 +80,7 @@ async function measureCell(cell: Cell): Promise<Row> {
 async function checkGroups(): Promise<void> {
 	const transport = createNodeTransport({ host: HOST, port: 0, streams: false });
 	await transport.open(() => undefined);
-	const hasGroup = transport.socketCount?.() === UDP_SOCKETS_MAX;
+	const hasGroup = socketControlOf(transport).socketCount?.() === UDP_SOCKETS_MAX;
 	await transport.close();
 	if (!hasGroup) throw new Error(`Node.js ${process.version} on ${process.platform} cannot bind a group of sockets`);
 }

@@ -7,8 +7,13 @@ import { createServer, Server } from 'node:net';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { createMesh } from '../../src/mesh/index.ts';
-import { createNodeTransport, type NodeTransportOptions, type Transport } from '../../src/net/index.ts';
+import { createMesh, oneSocketReasonOf } from '../../src/mesh/index.ts';
+import {
+	createNodeTransport,
+	type NodeTransportOptions,
+	socketControlOf,
+	type Transport,
+} from '../../src/net/index.ts';
 import { Doctor } from '../../src/serve/doctor/doctor.ts';
 import { asOption } from '../../src/status/index.ts';
 import type { NetworkInput } from '../../src/swim/index.ts';
@@ -95,7 +100,11 @@ describe('the number of sockets', () => {
 	it('stays 1 without a lock or a second bind if udpSockets is 1', async () => {
 		const listen = vi.spyOn(Server.prototype, 'listen');
 		const { transport } = await open({ udpSockets: 1 });
-		expect([created.length, listen.mock.calls.length, transport.takeBacklog?.()]).toEqual([1, 0, undefined]);
+		expect([created.length, listen.mock.calls.length, socketControlOf(transport).takeBacklog?.()]).toEqual([
+			1,
+			0,
+			undefined,
+		]);
 	});
 
 	it.each([0, 17, 1.5])('cannot be %d', async (udpSockets) => {
@@ -135,7 +144,7 @@ describe('the number of sockets', () => {
 		});
 		for (let round = 0; round < 5; round++) {
 			const { transport } = await open();
-			expect([boundSockets(), transport.oneSocketReason?.()]).toEqual([1, 'bind']);
+			expect([boundSockets(), socketControlOf(transport).oneSocketReason?.()]).toEqual([1, 'bind']);
 			await transport.close();
 		}
 	});
@@ -145,7 +154,7 @@ describe('the number of sockets', () => {
 		const lock = createServer().listen(`\0longbow-mesh/udp/${port}`);
 		onTestFinished(() => void lock.close());
 		const { transport } = await open({ port });
-		expect([boundSockets(), transport.oneSocketReason?.()]).toEqual([1, 'bind']);
+		expect([boundSockets(), socketControlOf(transport).oneSocketReason?.()]).toEqual([1, 'bind']);
 	});
 });
 
@@ -232,7 +241,7 @@ describe('packets', () => {
 		const socket = await sender(HOST, port);
 		await Promise.all(Array.from({ length: 100 }, () => new Promise((sent) => socket.send(Uint8Array.of(0), sent))));
 		do await nextTurn();
-		while (transport.takeBacklog?.() || received === 0);
+		while (socketControlOf(transport).takeBacklog?.() || received === 0);
 		expect(received).toBe(100);
 	});
 
@@ -259,12 +268,10 @@ it('a node asks a transport for its backlog through a proxy that binds only the 
 		retain: (stream) => inner.retain?.(stream),
 		close: () => inner.close(),
 	};
-	const asked = new Set<string | symbol>();
+	const takeBacklog = vi.spyOn(socketControlOf(inner), 'takeBacklog');
+	const socketCount = vi.spyOn(socketControlOf(inner), 'socketCount');
 	const transport = new Proxy(inner, {
-		get: (target, key, receiver) => {
-			asked.add(key);
-			return Reflect.get(documented, key) ?? Reflect.get(target, key, receiver);
-		},
+		get: (target, key, receiver) => Reflect.get(documented, key) ?? Reflect.get(target, key, receiver),
 	});
 	const mesh = await createMesh({ name: 'a', transport });
 	onTestFinished(() => mesh.close());
@@ -272,7 +279,29 @@ it('a node asks a transport for its backlog through a proxy that binds only the 
 	await mesh.ready({ members: 2 });
 	await peer.close();
 	await until('the peer is dead', () => mesh.members.length === 1);
-	expect([...asked]).toEqual(expect.arrayContaining(['takeBacklog', 'socketCount']));
+	expect(takeBacklog).toHaveReturned();
+	expect(socketCount).toHaveReturned();
+});
+
+it("a node reads no undocumented name of the application's transport, which could be a field of its own", async () => {
+	const inner = transportOf({ streams: true });
+	const own: Transport = {
+		faults: inner.faults,
+		open: (deliver) => inner.open(deliver),
+		perform: (output) => inner.perform(output),
+		close: () => inner.close(),
+	};
+	const read = new Set<string | symbol>();
+	const transport = new Proxy(own, { get: (target, key) => read.add(key) && Reflect.get(target, key) });
+	const mesh = await createMesh({ name: 'a', transport });
+	onTestFinished(() => mesh.close());
+	const peer = await createMesh({ name: 'b', bindHost: HOST, port: 0, seeds: [`${HOST}:${mesh.address.port}`] });
+	await mesh.ready({ members: 2 });
+	expect(oneSocketReasonOf(mesh)).toBeUndefined();
+	await peer.close();
+	await until('the peer is dead', () => mesh.members.length === 1);
+	const documented = [...Object.keys(own), 'retain'];
+	expect([...read].filter((key) => typeof key === 'string' && !documented.includes(key))).toEqual([]);
 });
 
 it.each([
