@@ -28,7 +28,7 @@ export function createCounters(mesh: Mesh | PromiseLike<Mesh>, name: string): Co
 /** Implements {@link createCounters}. `caller` names the function that the user has called, for error messages. */
 export function countersOf(caller: string, mesh: Mesh | PromiseLike<Mesh>, name: string): Counters {
 	if (!isPending(mesh)) checkMesh(caller, mesh);
-	checkName(caller, name);
+	name = checkName(caller, name);
 	if (isPending(mesh)) return pendingCounters(Promise.resolve(mesh).then((node) => countersOf(caller, node, name)));
 	checkChannels(caller, mesh.self);
 	const node: NodeInternals & { [HOST]?: Host<ReturnType<typeof openCounters>> } = internalsOf(mesh);
@@ -51,11 +51,13 @@ function isPending(mesh: Mesh | PromiseLike<Mesh>): mesh is PromiseLike<Mesh> {
 	return typeof (mesh as Partial<PromiseLike<Mesh>> | undefined)?.then === 'function';
 }
 
-function checkName(caller: string, name: string): void {
+/** Returns the name as it arrives in a topic. */
+function checkName(caller: string, name: string): string {
 	const fix = `name the limit, as in ${caller}(mesh, 'login')`;
 	if (typeof name !== 'string') throw new TypeError(`${caller}: the name ${show(name)} is not a string; ${fix}`);
 	if (name === '' || Buffer.byteLength(name) > COUNTER_LIMITS.nameBytes)
 		throw new RangeError(
 			`${caller}: the name ${show(name)} is not 1 to ${COUNTER_LIMITS.nameBytes} bytes long; ${fix}`,
 		);
+	return name.toWellFormed();
 }

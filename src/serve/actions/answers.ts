@@ -73,7 +73,8 @@ export async function tag({ source, commands }: ActionContext, body: Body): Prom
 	}
 	const both = remove.find((name) => Object.hasOwn(set, name));
 	if (both !== undefined) throw new FlightError('INVALID_ARGUMENT', `body.remove: ${both} is in body.set as well`);
-	const kept = Object.entries(userTags(source.self)).filter(([name]) => !remove.includes(name));
+	const replaced = [...remove, ...Object.keys(set)].map((name) => name.toWellFormed());
+	const kept = Object.entries(userTags(source.self)).filter(([name]) => !replaced.includes(name));
 	const usualWeight = remove.includes(WEIGHT_TAG) && { [WEIGHT_TAG]: '1' };
 	await commands.setTags({ ...Object.fromEntries(kept), ...set, ...usualWeight });
 	return { tags: changeableTags(source.self) };
@@ -87,7 +88,7 @@ export function doctorRequest(body: Body): Parameters<NodeCommands['examine']>[0
 
 export function why(context: ActionContext, body: Body): WhyDocument {
 	const { source } = context;
-	const name = requiredText(body, 'member', MAX_NAME_BYTES);
+	const name = requiredText(body, 'member', MAX_NAME_BYTES).toWellFormed();
 	const document = explained(source, name, optionalTime(body, 'at'));
 	if (document) return withLocalAdvice(document, context);
 	throw new FlightError('NOT_FOUND', noMemberText(source, name));
