@@ -13,6 +13,7 @@ import { WATCHED_GROUPS_MAX } from '../../src/mesh/jobs/watchers.ts';
 import { MAX_LAG } from '../../src/mesh/membership/event-stream.ts';
 import { WAITING_MAX, WINDOW } from '../../src/mesh/messages/event-window.ts';
 import { HEADER_BYTES_MAX } from '../../src/mesh/messages/headers.ts';
+import { TIMEOUT_WATCHES_MAX } from '../../src/mesh/messages/request-timeouts.ts';
 import { TOPIC_LIMITS } from '../../src/mesh/messages/running-calls.ts';
 import { COUNTED_TOPICS_MAX } from '../../src/mesh/messages/topic-statistics.ts';
 import { REGISTRY_LIMITS } from '../../src/mesh/registries/protocol.ts';
@@ -52,6 +53,7 @@ const LIMITS: Readonly<Record<string, number | undefined>> = {
 	'channels.frameBytes': LINK_FRAME_BYTES_MAX,
 	'messages.headerBytes': HEADER_BYTES_MAX,
 	'messages.countedTopics': COUNTED_TOPICS_MAX,
+	'messages.watchedTimeouts': TIMEOUT_WATCHES_MAX,
 	'jobs.votes': IDS_MAX,
 	'jobs.runs': RUNS_MAX,
 	'jobs.watchedGroups': WATCHED_GROUPS_MAX,

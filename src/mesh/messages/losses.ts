@@ -70,9 +70,11 @@ export class Losses {
 		else this.#unwarned = { count: (this.#unwarned?.count ?? 0) + Math.max(count, 1), last: loss };
 	}
 
-	/** Emits another warning about messages within the same limit. */
-	warn(code: WarningCode, message: string): void {
-		if (this.#mayWarn(message)) this.#scope.warn(code, message);
+	/** Emits another warning about messages within the same limit. Returns false if the limit suppresses it. */
+	warn(code: WarningCode, message: string): boolean {
+		if (!this.#mayWarn(message)) return false;
+		this.#scope.warn(code, message);
+		return true;
 	}
 
 	#mayWarn(subject: string): boolean {
