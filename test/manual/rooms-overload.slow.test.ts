@@ -5,7 +5,7 @@ import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { MemoryTable, through } from './memory-table.ts';
 import { type PoolOptions, poolOptionsIn } from './pool-options.ts';
 import type { Rooms } from './room-history.ts';
-import { loadRecipe, type Mutation, type Table } from './rooms-recipe.ts';
+import { loadRecipe, type Mutation, simulatedTime, type Table } from './rooms-recipe.ts';
 
 const POOL = poolOptionsIn('docs/extras/rooms.md');
 const POOL_SIZE = 2;
@@ -71,7 +71,7 @@ async function successAfter({ fault, rooms: roomCount, editEvery = 3, pool = POO
 	return runCluster({ onWarning: () => undefined }, async (cluster) => {
 		const suffers = (kind: Trial['fault']): boolean => fault === kind && isDuring(FAULT, cluster.now);
 		const table = pooledTable(cluster, pool, () => suffers('pause'));
-		const rooms = createRooms(await cluster.start({ name: 'a' }), table, roomCount, () => cluster.now);
+		const rooms = createRooms(await cluster.start({ name: 'a' }), table, roomCount, ...simulatedTime(cluster));
 		const fullLoadIntervalMs = STATEMENT_MS / Math.min(roomCount, POOL_SIZE);
 		const counted: Promise<boolean>[] = [];
 		for (let count = 0; cluster.now < COUNTED.until; count++) {
@@ -112,9 +112,27 @@ it.each([
 	await runCluster({}, async (cluster) => {
 		const fail = vi.fn(() => cluster.sleep(failsAfterMs).then(() => Promise.reject(new Error('no connection'))));
 		const table = through(new MemoryTable(), fail);
-		const rooms = createRooms(await cluster.start({ name: 'a' }), table, 1, () => cluster.now);
+		const rooms = createRooms(await cluster.start({ name: 'a' }), table, 1, ...simulatedTime(cluster));
 		await expect(rooms.read('x')).rejects.toThrow();
 		expect(fail).toHaveBeenCalledTimes(runs);
+	});
+});
+
+it('calls that fail are repeated after a delay, and in the long run only one in ten is', async () => {
+	const { createRooms } = await loadRecipe();
+	await runCluster({}, async (cluster) => {
+		const fail = vi.fn(() => Promise.reject(new Error('no connection')));
+		const table = through(new MemoryTable(), fail);
+		const rooms = createRooms(await cluster.start({ name: 'a' }), table, 1, ...simulatedTime(cluster));
+		const runsOf = async (calls: number): Promise<number> => {
+			fail.mockClear();
+			for (let call = 0; call < calls; call++) await expect(rooms.read('x')).rejects.toThrow();
+			return fail.mock.calls.length;
+		};
+		expect(await runsOf(1)).toBe(3);
+		expect(cluster.now).toBeGreaterThanOrEqual(600);
+		await runsOf(60);
+		expect(await runsOf(100)).toBeCloseTo(110, -0.5);
 	});
 });
 
@@ -124,7 +142,7 @@ describe('with statements of 5 ms, a room', () => {
 		await runCluster({ onWarning: () => undefined }, async (cluster) => {
 			const table = new MemoryTable();
 			const slow = through(table, (statement) => statement().finally(() => cluster.sleep(5)));
-			const rooms = createRooms(await cluster.start({ name: 'a' }), slow, 1, () => cluster.now);
+			const rooms = createRooms(await cluster.start({ name: 'a' }), slow, 1, ...simulatedTime(cluster));
 			await test(rooms, cluster, table);
 		});
 	}

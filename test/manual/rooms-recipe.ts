@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { transform } from 'esbuild';
 import type { Mesh } from '../../src/mesh/index.ts';
+import type { TestCluster } from '../../src/testing/index.ts';
 import type { Pool } from './postgres.ts';
 import type { Room, Rooms } from './room-history.ts';
 
@@ -14,13 +15,18 @@ export interface Table {
 
 export interface Recipe {
 	readonly SCHEMA: string;
-	createRooms(mesh: Mesh, table: Table, maxRooms?: number, now?: () => number): Rooms;
+	createRooms(mesh: Mesh, table: Table, maxRooms?: number, now?: () => number, delay?: () => Promise<void>): Rooms;
 	createTable(pool: Pool): Table;
 }
 
 export type Mutation = readonly [from: string, to: string];
 
 const PATH = 'examples/recipes/rooms.ts';
+
+/** The arguments `now` and `delay` of `createRooms`. */
+export function simulatedTime(cluster: TestCluster) {
+	return [() => cluster.now, () => cluster.sleep(300)] as const;
+}
 
 export async function loadRecipe([from, to]: Mutation = ['', '']): Promise<Recipe> {
 	const source = readFileSync(new URL(`../../${PATH}`, import.meta.url), 'utf8');

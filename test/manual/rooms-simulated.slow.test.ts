@@ -5,7 +5,7 @@ import { type Random, randomBelow, seededRandom } from '../../src/swim/index.ts'
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { MemoryTable, through } from './memory-table.ts';
 import { RoomHistory, type Rooms } from './room-history.ts';
-import { loadRecipe, type Mutation, type Recipe, type Table } from './rooms-recipe.ts';
+import { loadRecipe, type Mutation, type Recipe, simulatedTime, type Table } from './rooms-recipe.ts';
 
 const SEEDS = Array.from({ length: Number(process.env.LONGBOW_ROOM_SEEDS ?? 3) }, (_, i) => i + 1);
 
@@ -44,7 +44,13 @@ class Service {
 	async start(): Promise<void> {
 		const name = `game-${this.#started++}`;
 		await this.#cluster.start({ name }, (mesh, { sleep }) => {
-			const rooms = this.#recipe.createRooms(mesh, this.#connect(sleep), 5, () => this.#cluster.now);
+			const rooms = this.#recipe.createRooms(
+				mesh,
+				this.#connect(sleep),
+				5,
+				() => this.#cluster.now,
+				() => sleep(300),
+			);
 			this.rooms.set(name, rooms);
 			return this.#play(rooms, sleep, () => this.#cluster.nodes.includes(mesh));
 		});
@@ -175,7 +181,10 @@ describe('the owner of rooms', () => {
 	async function withRooms(test: (rooms: Rooms, table: MemoryTable) => Promise<void>): Promise<void> {
 		const { createRooms } = await loadRecipe();
 		const table = new MemoryTable();
-		await runCluster({}, async (cluster) => test(createRooms(await cluster.start({ name: 'a' }), table, 2), table));
+		await runCluster({}, async (cluster) => {
+			const mesh = await cluster.start({ name: 'a' });
+			await test(createRooms(mesh, table, 2, ...simulatedTime(cluster)), table);
+		});
 	}
 
 	it('needs one statement for each of many simultaneous edits', () =>
