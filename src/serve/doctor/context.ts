@@ -3,7 +3,7 @@
 import type { DiscoveryHealth } from '../../discovery/index.ts';
 import type { OneSocketReason } from '../../net/index.ts';
 import type { StatusSource } from '../../status/index.ts';
-import type { Member } from '../../swim/index.ts';
+import { isLive, type Member } from '../../swim/index.ts';
 import type { Keyring } from '../../wire/index.ts';
 import type { LoopDelay } from '../metrics/index.ts';
 import type { Finding } from './finding.ts';
@@ -70,6 +70,12 @@ export interface DoctorContext extends Surroundings {
 
 /** A check takes a few seconds at most and changes nothing. */
 export type Check = (context: DoctorContext) => Finding | Promise<Finding>;
+
+/** Whether a fault of some tested paths concerns most members. Only then may a check propose a setting for all of them. */
+export function concernsMost(faulty: number, tested: number, { members }: StatusSource): boolean {
+	const others = members.filter(isLive).length - 1;
+	return 2 * faulty > tested && (faulty > 1 || others <= 1);
+}
 
 /** How long to wait for an answer to a ping: long enough for slow networks, short enough for the 10 s that the doctor may take. */
 export function pingWaitMs(source: StatusSource): number {

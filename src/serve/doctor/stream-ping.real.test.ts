@@ -57,6 +57,17 @@ describe('pingStream', () => {
 		expect(await ping(await serve(() => undefined), 50)).toBe('silent');
 	});
 
+	it('returns silent, not unreachable, if a long turn of this process outlasts the wait', async () => {
+		const port = await serve(() => undefined);
+		const answer = await new Promise((resolve) =>
+			setImmediate(() => {
+				resolve(ping(port, 5));
+				process.nextTick(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50));
+			}),
+		);
+		expect(answer).toBe('silent');
+	});
+
 	it('returns hung-up for another protocol or a reset', async () => {
 		expect(await ping(await serve((socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n')))).toBe('hung-up');
 		expect(await ping(await serve((socket) => socket.resetAndDestroy()))).toBe('hung-up');

@@ -20,7 +20,9 @@ export function pingStream(codec: MemberlistCodec, to: Address, name: string, wa
 			socket.destroy();
 			resolve(answer);
 		};
-		const timer = setTimeout(() => settle(connected ? 'silent' : 'unreachable'), waitMs);
+		const giveUp = (): void => settle(connected ? 'silent' : 'unreachable');
+		// After a long turn of the event loop, timers run before the socket can report that it has connected.
+		const timer = setTimeout(() => setImmediate(giveUp), waitMs);
 		const decoder = codec.streamDecoder(
 			'dialer',
 			ackHandler(() => settle('answered')),
