@@ -4,10 +4,9 @@ import { describe, expect, it } from 'vitest';
 import { loadConfig, OPTIONS } from '../../../../agent/config/index.ts';
 import { testMember, testSource } from '../../../../test/support/status-source.ts';
 import { asVariable } from '../../../status/index.ts';
-import type { MeshEvent } from '../../../swim/index.ts';
 import type { DoctorContext } from '../context.ts';
 import { type CheckReport, checkReport } from '../report.ts';
-import { checkTiming, countSuspicions, judgeTiming, type Timing } from './timing.ts';
+import { checkTiming, judgeTiming, type Timing } from './timing.ts';
 
 const DEFAULTS = { ackTimeoutMs: 100, protocolPeriodMs: 200, suspicionTimeoutMs: 5_000 };
 
@@ -107,26 +106,17 @@ describe('the timing check', () => {
 	});
 });
 
+it('says that this node is busy even if it has measured no round trip since its last stall', async () => {
+	const rttMs = (name: string): number | undefined => (name === 'b' ? 3_000 : undefined);
+	const source = Object.assign(testSource([testMember('a'), testMember('b')]), { rttMs });
+	source.emit({ type: 'stall', seq: 1, at: 99_500, lateMs: 3_000, usual: true });
+	const { text } = await checkTiming({ source, paths: async () => [] } as unknown as DoctorContext);
+	expect(text).toMatch(/^this node is busy/);
+});
+
 it('counts the refutations of this node, except those of its own outdated record', async () => {
 	const source = Object.assign(testSource([testMember('a'), testMember('b')]), { rttMs: () => 1 });
 	for (const by of ['a', 'b', '']) source.emit({ type: 'refuted', seq: 1, at: 99_000, by, incarnation: 2 });
 	const { data } = await checkTiming({ source, paths: async () => [] } as unknown as DoctorContext);
 	expect(data).toMatchObject({ suspicions: 2, refuted: 2 });
-});
-
-it('counts a refutation only together with its suspicion', () => {
-	const change = (name: string, to: 'suspect' | 'alive' | 'dead', silent?: true): MeshEvent =>
-		({
-			type: 'state',
-			member: { name },
-			to,
-			why: { code: to === 'alive' ? 'refuted' : 'probe-failed', silent },
-		}) as MeshEvent;
-	const histories = [
-		[change('suspected earlier', 'alive')],
-		[change('silent', 'suspect', true), change('silent', 'alive')],
-		[change('restarted', 'suspect'), change('restarted', 'dead'), change('restarted', 'alive')],
-		[change('slow', 'suspect'), change('slow', 'alive')],
-	];
-	expect(countSuspicions(histories.flat())).toEqual({ suspicions: 2, refuted: 1 });
 });

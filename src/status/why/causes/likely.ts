@@ -102,11 +102,14 @@ export function list(names: readonly string[]): string {
 /** An ack is slow if it takes this fraction of the timeout. */
 export const SLOW_PART = 0.7;
 
+export interface AckTimes {
+	readonly fastest: number;
+	readonly typical: number;
+	readonly slowest: number;
+}
+
 /** The round-trip times in these events, and the latest one. */
-export function ackTimes(
-	recorded: Episode['recorded'],
-	last: number | undefined,
-): { readonly fastest: number; readonly typical: number; readonly slowest: number } | undefined {
+export function ackTimes(recorded: Episode['recorded'], last: number | undefined): AckTimes | undefined {
 	const times = recorded.flatMap((event) => {
 		if (event.type !== 'probe') return [];
 		const late = event.rttMs === undefined ? [] : [event.rttMs];
