@@ -3,7 +3,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { getEventListeners } from 'node:events';
 import { describe, expect, it, vi } from 'vitest';
-import { MeshError } from '../../src/mesh/index.ts';
+import { type Mesh, MeshError } from '../../src/mesh/index.ts';
 import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import { errorOf, KEY, withOwners } from '../support/key-owners.ts';
 import { followHeaders, onTrace } from '../support/traces.ts';
@@ -106,6 +106,19 @@ describe('a call', () => {
 			expect([error.code, error.member, reply.from]).toEqual(['MESH_NO_MEMBER', undefined, 'caller']);
 			await caller.close();
 			expect(await errorOf(stores.requestByKey(KEY, 'get'))).toMatchObject({ code: 'MESH_STOPPED' });
+		}));
+
+	it('advises waiting, in a group without an owner before the node is ready', () =>
+		withOwners({ size: 1 }, async ({ cluster }) => {
+			const errors: Promise<MeshError>[] = [];
+			const call = (mesh: Mesh): number => errors.push(errorOf(mesh.group({ role: 'none' }).requestByKey(KEY, 'get')));
+			const late = await cluster.start({ name: 'late' }, call);
+			await late.ready();
+			call(late);
+			expect(await Promise.all(errors)).toMatchObject([
+				{ code: 'MESH_NO_MEMBER', message: expect.stringContaining('await mesh.ready()') },
+				{ code: 'MESH_NO_MEMBER', message: expect.stringContaining('start one') },
+			]);
 		}));
 
 	it.each(['leave', 'close'] as const)('rejects after %s of its own node, and leaves no timer', (method) =>

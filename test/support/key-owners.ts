@@ -8,6 +8,8 @@ export const KEY = 'user:42';
 /** Longer than the detection of a death, so that a timeout cannot explain a result. */
 export const PATIENT = { timeoutMs: 120_000 } as const;
 
+export const never = (): Promise<never> => new Promise(() => undefined);
+
 export interface Setting {
 	/** Default 4. */
 	readonly size?: number;
@@ -62,4 +64,16 @@ export function errorOf(call: Promise<Message>): Promise<MeshError> {
 		({ from }) => Promise.reject(new Error(`${from} has replied`)),
 		(error) => error,
 	);
+}
+
+/** Resolves once the member rejects requests. A handler that hangs keeps it from announcing its leave. */
+export async function beginLeave({ cluster, caller }: KeyOwners, name: string): Promise<void> {
+	const mesh = cluster.node(name);
+	mesh.handle('nap', () => cluster.sleep(100));
+	mesh.handle('hang', never);
+	caller.request(name, 'nap').catch(() => undefined);
+	await cluster.sleep(10);
+	void mesh.leave();
+	caller.request(name, 'hang').catch(() => undefined);
+	await cluster.sleep(150);
 }
