@@ -3,6 +3,7 @@
 import { expect, it } from 'vitest';
 import { describeInNamespaces } from '../netns/support/describe.ts';
 import { checkFailover } from '../netns/support/failover.ts';
+import { checkHarmfulRequest } from '../support/harmful-request.ts';
 import { agree, at, start } from '../support/mesh.ts';
 import { until } from '../support/until.ts';
 import { createMeshOf } from './entry-points.ts';
@@ -38,6 +39,9 @@ await describeReleases(({ directory }) => {
 		releases[1]!();
 		await left;
 	});
+
+	it('acknowledges the record before a repetition, so that a harmful request reaches two members', () =>
+		checkHarmfulRequest(directory, 'an uncaught exception'));
 }, RELEASES_WITH_CHANNELS);
 
 await describeReleases(({ directory }) => {
