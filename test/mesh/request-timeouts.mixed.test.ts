@@ -203,8 +203,8 @@ async function rollOut(cluster: TestCluster): Promise<void> {
 	}
 }
 
-function burst({ ask }: Scene, count: number): Promise<unknown> {
-	return Promise.all(Array.from({ length: count }, () => ask('queue')));
+function burst({ ask }: Scene, count: number, ...call: Parameters<Scene['ask']>): Promise<unknown> {
+	return Promise.all(Array.from({ length: count }, () => ask(...call)));
 }
 
 async function pollInLoop({ cluster, ask }: Scene, timeoutMs: number): Promise<void> {
@@ -213,7 +213,7 @@ async function pollInLoop({ cluster, ask }: Scene, timeoutMs: number): Promise<v
 
 const HARMLESS: readonly Case[] = [
 	['a long pause of a member that stays alive', during((cluster) => pause(cluster, 'owner', 28_000)), PATIENT],
-	['a burst', during((_, scene) => burst(scene, 150))],
+	['a burst', during((_, scene) => burst(scene, 150, 'queue'))],
 	['a loop of long polls', (scene) => pollInLoop(scene, 2_000)],
 	['timeouts among more replies', ({ repeat, ask }) => repeat(5, 25, (i) => ask(i % 5 < 2 ? 'hang' : 'reply'))],
 	['timeouts among more errors', ({ repeat, ask }) => repeat(5, 25, (i) => ask(i % 5 < 2 ? 'hang' : 'throw'))],
@@ -243,7 +243,8 @@ const HARMLESS: readonly Case[] = [
 		],
 	),
 	['a rollout', during(rollOut)],
-	['a burst every 20 s', during((_, scene) => scene.repeat(1 / 20, 40, () => burst(scene, 150)))],
+	['a burst every 20 s', during((_, scene) => scene.repeat(1 / 20, 40, () => burst(scene, 150, 'queue')))],
+	['40 long polls every 10 s', during((_, scene) => scene.repeat(1 / 10, 40, () => burst(scene, 40, 'hang', 1_000)))],
 	['ten long polls of 30 s', (scene) => Promise.all(Array.from({ length: 10 }, () => pollInLoop(scene, 29_000)))],
 	['one long poll of 30 s in each 3 s', ({ repeat, ask }) => repeat(1 / 3, 60, () => ask('hang', 30_000))],
 	['very short timeouts', ({ repeat, ask }) => repeat(10, 25, () => ask('hang', 20))],
