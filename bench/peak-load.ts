@@ -1,21 +1,27 @@
 // Measures false deaths and failed requests of a very busy member, with a group of UDP sockets and with one.
 //   npm run bench -- peak-load [turns|http|scale-up] [--seconds 30] [--only <regular expression>] [--json]
+// `owner` measures instead the timely replies and the recovery of an overloaded owner, without and with a limit.
+//   npm run bench -- peak-load owner [--seconds 20] [--only <regular expression>] [--json]
 // It runs real processes, and needs Linux and Node.js 22.12 or later. `--only` selects rows by their first columns.
 
 import { parseArgs } from 'node:util';
 import { createNodeTransport, socketControlOf, UDP_SOCKETS_MAX } from '../src/net/index.ts';
 import { type Cell, HOST, runCell } from '../test/support/peak-load/cell.ts';
 import { HAS_ROLE, runRole } from '../test/support/peak-load/roles.ts';
+import { measureOwners } from './support/overloaded-owner.ts';
 import { Report, type Row } from './support/report.ts';
 
 const { values, positionals } = parseArgs({
 	allowPositionals: true,
 	options: {
 		json: { type: 'boolean', default: false },
-		seconds: { type: 'string', default: '30' },
+		seconds: { type: 'string' },
 		only: { type: 'string', default: '' },
 	},
 });
+
+const IS_OWNER = positionals.join() === 'owner';
+const SECONDS = Number(values.seconds ?? (IS_OWNER ? 20 : 30));
 
 type Case = Omit<Cell, 'udpSockets' | 'seconds'>;
 
@@ -56,7 +62,7 @@ async function measure({ cases, cellsAtOnce }: Part, report: Report): Promise<Ro
 	const chosen = cases.filter((each) => new RegExp(values.only).test(Object.values(describeCase(each)).join(' ')));
 	const rows: Record<string, string | number>[] = chosen.map((each) => ({ ...describeCase(each) }));
 	const cells = chosen.flatMap((each, row) =>
-		[UDP_SOCKETS_MAX, 1].map((udpSockets) => ({ row, cell: { ...each, udpSockets, seconds: Number(values.seconds) } })),
+		[UDP_SOCKETS_MAX, 1].map((udpSockets) => ({ row, cell: { ...each, udpSockets, seconds: SECONDS } })),
 	);
 	const queue = cells.entries();
 	const outcomes = new Array<Row>(cells.length);
@@ -86,12 +92,13 @@ async function checkGroups(): Promise<void> {
 }
 
 async function main(): Promise<void> {
+	if (IS_OWNER) return measureOwners(SECONDS, new RegExp(values.only), values.json);
 	const names = positionals.length > 0 ? positionals : Object.keys(PARTS);
 	const unknown = names.find((name) => !(name in PARTS));
-	if (unknown) throw new RangeError(`${unknown} is none of ${Object.keys(PARTS).join(', ')}`);
+	if (unknown) throw new RangeError(`${unknown} is none of ${Object.keys(PARTS).join(', ')}; owner runs alone`);
 	await checkGroups();
 	const report = new Report(
-		`One member is busy, or both seeds in a cluster that grows. For ${values.seconds} s, the idle members send them ten requests a second in total, with a timeout of ten turns and at least 5 s. Each cell is one run. The busy members have ${UDP_SOCKETS_MAX} UDP sockets, except in the last two columns.`,
+		`One member is busy, or both seeds in a cluster that grows. For ${SECONDS} s, the idle members send them ten requests a second in total, with a timeout of ten turns and at least 5 s. Each cell is one run. The busy members have ${UDP_SOCKETS_MAX} UDP sockets, except in the last two columns.`,
 		values.json,
 	);
 	for (const name of names) for (const row of await measure(PARTS[name]!, report)) report.add(row);

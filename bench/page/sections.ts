@@ -45,6 +45,7 @@ function simulated(line: string, seconds: number, more: Partial<Section>): Secti
 export const SECTIONS: readonly Section[] = [
 	bench('detection', 450, { smoke: '--runs 1', hasBaseline: true }),
 	bench('peak-load', 540, { smoke: 'turns --seconds 1 --only 100.ms.12.yes' }),
+	bench('peak-load owner', 150, { name: 'peak-load-owner', smoke: '--seconds 1 --only blocks.2' }),
 	bench('busy', 130, { smoke: '--seconds 1 --limit 1 --only one.300' }),
 	bench('busy crashes', 100, { name: 'busy-crashes', smoke: '--runs 1 --limit 1' }),
 	bench('mass-loss real', 90, { name: 'mass-loss-real', smoke: '--smoke' }),

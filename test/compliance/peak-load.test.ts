@@ -1,7 +1,9 @@
-// The cells of the peak-load benchmark in which a member with one socket is declared dead or fails requests.
+// The cells of the peak-load benchmark in which a member with one socket is declared dead or fails requests, and
+// those in which an overloaded owner needs its limit.
 
 import { beforeAll, describe, expect, it } from 'vitest';
 import { type Cell, runCell } from '../support/peak-load/cell.ts';
+import { runOwnerCell } from '../support/peak-load/owner.ts';
 import { buildRecipe } from '../support/recipes.ts';
 import { HAS_GROUPS } from '../support/udp-groups.ts';
 
@@ -25,4 +27,20 @@ describe.runIf(HAS_GROUPS)('with a group of sockets, no member is declared dead 
 		const outcome = await runCell(script, { ...cell, udpSockets: 16 });
 		expect(outcome).toMatchObject({ falseDeaths: 0, failed: 0, requests: 10 * cell.seconds, isComplete: true });
 	});
+});
+
+it('an owner with the recipe for overload keeps replying in time at four times its capacity, and recovers', async () => {
+	const script = await buildRecipe('test/support/peak-load/program.ts');
+	const cells = (['blocks', 'waits'] as const).map((work) => ({
+		work,
+		hasLimit: true,
+		load: 4,
+		callers: 3,
+		seconds: 8,
+	}));
+	for (const { timelyShare, recoveryMs } of await Promise.all(cells.map((cell) => runOwnerCell(script, cell)))) {
+		// Without the limit, the share is near 0. The benchmark has the exact figures, which need an idle machine.
+		expect(timelyShare).toBeGreaterThan(0.5);
+		expect(recoveryMs).toBeDefined();
+	}
 });

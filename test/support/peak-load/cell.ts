@@ -27,7 +27,19 @@ export interface Outcome {
 	readonly isComplete: boolean;
 }
 
+export interface OwnerCell {
+	/** Whether the handler blocks the process, or waits for a resource that serves one call at a time. */
+	readonly work: 'blocks' | 'waits';
+	readonly hasLimit: boolean;
+	/** The requests of the peak, as a multiple of the owner's capacity. */
+	readonly load: number;
+	readonly callers: number;
+	/** The length of the peak. */
+	readonly seconds: number;
+}
+
 export type Role =
+	| { readonly role: 'owner'; readonly cell: OwnerCell }
 	| { readonly role: 'cluster'; readonly cell: Cell }
 	| { readonly role: 'busy'; readonly cell: Cell; readonly name: string; readonly seeds: readonly string[] }
 	| { readonly role: 'clients'; readonly port: number; readonly connections: number };
@@ -48,7 +60,7 @@ export async function firstReport<Report>(running: Running, withinMs?: number): 
 	return JSON.parse(running.stdout.split('\n')[0]!);
 }
 
-export function nodeOptions(name: string, seeds: readonly string[], { streams }: Cell): MeshOptions {
+export function nodeOptions(name: string, seeds: readonly string[], { streams }: Pick<Cell, 'streams'>): MeshOptions {
 	return { name, seeds, streams, bindHost: HOST, port: 0, onWarning: () => undefined };
 }
 
