@@ -1,6 +1,6 @@
 // Messages between running nodes: publish, request and query over real sockets.
 
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import type { Mesh } from '../../src/mesh/index.ts';
 import { createNodeTransport, type Transport } from '../../src/net/index.ts';
 import { agree, at, start } from '../support/mesh.ts';
@@ -32,6 +32,18 @@ it("a request returns the small or large response of the recipient's handler", a
 	const failure = { code: 'MESH_HANDLER_FAILED', message: expect.stringContaining('8388608') };
 	await expect(a.request('n1', 'repeat', 'x'.repeat(8_400))).rejects.toMatchObject(failure);
 	await expect(a.request('n1', 'other')).rejects.toMatchObject({ code: 'MESH_NO_HANDLER' });
+});
+
+it('a caller warns of requests that AbortSignal.timeout keeps ending', async () => {
+	const warnings: string[] = [];
+	const [a, b] = (await cluster(2, { onWarning: ({ message }) => warnings.push(message) })) as [Mesh, Mesh];
+	b.handle('poll', () => new Promise(() => undefined));
+	const poll = (): void =>
+		void a.request('n1', 'poll', '', { signal: AbortSignal.timeout(1_000) }).catch(() => undefined);
+	const polls = setInterval(poll, 100);
+	onTestFinished(() => clearInterval(polls));
+	await until('the caller warns', () => warnings.some((text) => text.includes('requests to n1 for "poll"')), 45_000);
+	expect(a.status.messages?.timeouts).toMatchObject([{ member: 'n1', topic: 'poll' }]);
 });
 
 it('a request by key is answered by the successor of an owner that closes while its handler runs', async () => {

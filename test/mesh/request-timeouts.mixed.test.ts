@@ -111,6 +111,16 @@ describe('reports the timeouts of', () => {
 			expect(reported(caller)).toEqual(['caller price']);
 		}));
 
+	it('requests by key that are repeated at a successor', () =>
+		withScene(async ({ cluster, caller, repeat }) => {
+			await cluster.node('other').setWeight(1);
+			const load = repeat(10, 25, (count) => caller.requestByKey(`${count}`, 'price', 'hang'));
+			await cluster.sleep(2_000);
+			cluster.vanish('owner');
+			await load;
+			expect(reported(caller)).toEqual(['other price']);
+		}));
+
 	it('a handler that computes, whose member acknowledges requests only after their timeout', () =>
 		withScene(async ({ cluster, caller, repeat }) => {
 			const { loop } = (cluster as SimCluster).process('owner');
@@ -242,6 +252,7 @@ const HARMLESS: readonly Case[] = [
 			}),
 		],
 	),
+	['a Serf member whose handler throws', ({ repeat, ask }) => repeat(2, 25, () => ask('throw')), { compat: 'serf' }],
 	['a rollout', during(rollOut)],
 	['a burst every 20 s', during((_, scene) => scene.repeat(1 / 20, 40, () => burst(scene, 150, 'queue')))],
 	['40 long polls every 10 s', during((_, scene) => scene.repeat(1 / 10, 40, () => burst(scene, 40, 'hang', 1_000)))],
