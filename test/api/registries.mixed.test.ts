@@ -41,12 +41,12 @@ testMutants({ file: 'registry-seed.ts', run: runRegistrySeed, seeds: 200, step: 
 			"queueMicrotask(() => send(readers, { type: 'change' }, [text]));",
 		],
 	],
-	['4: a lost record is repaired', 'entries-converge|changes-precede-messages', 11, ['?.dropped();', ';']],
+	['4: a lost record is repaired', 'entries-converge|changes-precede-messages', 11, ['.get(name)?.dropped();', ';']],
 	[
 		'5: a death ends the copy',
 		'entries-end-with-process',
 		1,
-		['registry.follow(member.name, !isLive(member));', 'if (isLive(member)) registry.follow(member.name);'],
+		['registry.follow(member.name, !isLive(member));', 'isLive(member) && registry.follow(member.name);'],
 	],
 	[
 		'5: a restart ends the copy',

@@ -2,7 +2,7 @@
 
 import { inspect } from 'node:util';
 import type { RegistryStatus } from '../../status/index.ts';
-import { excerpt, isLive, Kind, type MeshEvent, rejectUnknownOptions } from '../../swim/index.ts';
+import { excerpt, isLive, Kind, type MeshEvent, rejectUnknownOptions, sameAddress } from '../../swim/index.ts';
 import type { Registry, RegistryOptions } from '../api/registry.ts';
 import { checkChannels } from '../arguments/needs-channels.ts';
 import type { Channel } from '../channels/channel.ts';
@@ -63,7 +63,12 @@ export class Registries {
 		if (event.type === 'conflict' && event.lost) this.#setHasName(false);
 		if (event.type !== 'state' && event.type !== 'update' && event.type !== 'restart') return;
 		const { member } = event;
-		for (const registry of this.#byName.values()) registry.follow(member.name, !isLive(member));
+		const hasMoved = event.type === 'update' && !sameAddress(member.address, event.previous.address);
+		for (const registry of this.#byName.values()) {
+			const isIdKnown = registry.follow(member.name, !isLive(member));
+			// Messages now go to the process at the new address. If it is another one, it has not received the changes.
+			if (hasMoved && !isIdKnown) registry.peers.get(member.name)?.dropped();
+		}
 	}
 
 	#create(name: string, read: boolean): OpenRegistry {
