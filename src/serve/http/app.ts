@@ -148,6 +148,15 @@ export const ROUTES: readonly Route[] = [
 	},
 ];
 
+/** The paths that also answer `OPTIONS`. HAProxy checks with that method by default, and at `/` unless it has a path. */
+const HEALTH_CHECKS = new Map([
+	['/', readiness],
+	['/readyz', readiness],
+	['/ready', readiness],
+	['/healthz', liveness],
+	['/health', liveness],
+]);
+
 function liveness(context: Context): Response {
 	return context.text('ok\n');
 }
@@ -231,11 +240,14 @@ export function createApp(views: HttpViews, { mounted = false }: { readonly moun
 	app.use(SECURITY);
 	app.use(async (context, next) => {
 		context.header('Cache-Control', 'no-store');
-		if (context.req.method === 'GET' || context.req.method === 'HEAD') return next();
-		if (playback && context.req.method === 'POST' && context.req.path === PLAYBACK_PATH) return next();
+		const { method, path } = context.req;
+		if (method === 'GET' || method === 'HEAD') return next();
+		if (playback && method === 'POST' && path === PLAYBACK_PATH) return next();
 		// Closes the connection, so that an unread request body does not block it.
-		const headers = { Allow: 'GET, HEAD', Connection: 'close' };
-		return context.json({ error: `${context.req.method} is not allowed; this service is read-only` }, 405, headers);
+		context.header('Connection', 'close');
+		const check = HEALTH_CHECKS.get(path);
+		if (check && method === 'OPTIONS') return check(context, views);
+		return context.json({ error: `${method} is not allowed; this service is read-only` }, 405, { Allow: 'GET, HEAD' });
 	});
 	app.get('/', (context) => {
 		if (!prefersHtml(context.req.raw)) return context.text(indexText(views.source));

@@ -5,10 +5,13 @@ import { once } from 'node:events';
 import { Agent, createServer, get } from 'node:http';
 import { type AddressInfo, connect, type Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
+import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { closeServers, serve } from '../../../test/support/http-server.ts';
+import { start } from '../../../test/support/mesh.ts';
+import { listen } from '../../../test/support/service-servers.ts';
 import { until } from '../../../test/support/until.ts';
 import { MAX_CONNECTIONS, MAX_KEPT_CONNECTIONS, manageConnections } from './connections.ts';
+import { createHandler } from './handler.ts';
 
 afterEach(closeServers);
 
@@ -90,5 +93,42 @@ describe('an unusable request', () => {
 		const request = `GET /api/v1/route?key=a HTTP/1.1\r\nHost: ${host}\r\nConnection: close\r\n\r\n`;
 		const socket = await open((await serve()).address, request);
 		expect(await text(socket)).toMatch(/^HTTP\/1.1 400 .*\{"error":"the Host header and the path/s);
+	});
+});
+
+describe('a request of HTTP/1.0 without a Host header', () => {
+	async function statusOfRequest(address: string, line: string, headers = ''): Promise<number> {
+		const response = await text(await open(address, `${line} HTTP/1.0\r\n${headers}\r\n`));
+		return Number(response.split(' ')[1]);
+	}
+
+	it.each([
+		['GET /readyz', 200, 503],
+		['HEAD /readyz', 200, 503],
+		['OPTIONS /readyz', 200, 503],
+		['OPTIONS /ready', 200, 503],
+		['OPTIONS /', 200, 503],
+		['OPTIONS /healthz', 200, 200],
+		['OPTIONS /health', 200, 200],
+		['POST /readyz', 405, 405],
+		['GET /metrics', 200, 200],
+	])('for %s gets %i from a ready node, and %i from another', async (line, ...expected) => {
+		const servers = [await serve(), await serve({ ready: () => ({ ready: false, reasons: ['It drains.'] }) })];
+		expect(await Promise.all(servers.map(({ address }) => statusOfRequest(address, line)))).toEqual(expected);
+	});
+
+	it.each(['GET /ops/readyz', 'OPTIONS /ops/readyz'])('for %s is answered by createHandler', async (line) => {
+		const mesh = await start('a');
+		await mesh.ready();
+		const server = createServer(createHandler(mesh));
+		onTestFinished(() => void server.close());
+		expect(await statusOfRequest(new URL(await listen(server)).host, line)).toBe(200);
+	});
+
+	it.each(['', 'Host:\r\n'])('with the headers %j does not pass the check for cross-site requests', async (headers) => {
+		const examine = vi.fn();
+		const { address } = await serve({ examine });
+		expect(await statusOfRequest(address, 'GET /api/v1/doctor', headers)).toBe(403);
+		expect(examine).not.toHaveBeenCalled();
 	});
 });

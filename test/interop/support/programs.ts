@@ -9,6 +9,7 @@ const PACKAGES = {
 	serf: 'serf',
 	'prometheus-alertmanager': 'prometheus-alertmanager',
 	go: 'golang-go',
+	haproxy: 'haproxy',
 	named: 'bind9',
 	nginx: 'nginx-light',
 	nsupdate: 'dnsutils',
