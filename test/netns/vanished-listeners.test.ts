@@ -1,10 +1,13 @@
-// The status API has 16 places for streams. Clients that vanish without closing their connections must not keep them.
+// The status API has 16 places for streams. Clients that vanish without closing their connections must not keep them,
+// but clients that return from an outage must.
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
+import { staysFor } from '../interop/support/quiet.ts';
+import { BINARY } from '../support/cli.ts';
 import { runInTest } from '../support/run-in-test.ts';
 import { until } from '../support/until.ts';
 import { Agent } from './support/agent.ts';
@@ -12,6 +15,8 @@ import { describeInNamespaces } from './support/describe.ts';
 import { type Host, Network, run } from './support/namespaces.ts';
 
 const PROGRAM = fileURLToPath(new URL('./support/listeners-program.mjs', import.meta.url));
+/** Longer than TCP keep-alive needs to drop a connection. */
+const OUTAGE_MS = 30_000;
 const TOKEN = 'the-admin-token-of-this-test';
 
 /** The variables of an agent on this host, and of its clients. */
@@ -27,29 +32,37 @@ async function variables(scheme: string, { address }: Host): Promise<NodeJS.Proc
 	return { ...plain, LONGBOW_META_TLS_CERT: cert, LONGBOW_META_TLS_KEY: key, NODE_EXTRA_CA_CERTS: cert };
 }
 
+async function startAgent(scheme: string) {
+	const network = await Network.create({ hosts: 3 });
+	onTestFinished(() => network.close());
+	const [server, lost, healthy] = network.hosts as [Host, Host, Host];
+	const env = await variables(scheme, server);
+	await Agent.start(server, { name: 'a', env });
+	const runOn = ({ namespace }: Host, ...args: string[]) =>
+		runInTest('ip', ['netns', 'exec', namespace, process.execPath, ...args], { env });
+	return {
+		network,
+		lost,
+		healthy,
+		publish: () => runOn(server, BINARY, 'event', 'quiet', 'news'),
+		connections: () => run('ip', ['netns', 'exec', server.namespace, 'ss', '-Hto', 'state', 'established']),
+		async listen(host: Host, count: number) {
+			const running = runOn(host, PROGRAM, `${scheme}://${server.address}:3001`, `${count}`, TOKEN);
+			const line = await running.until('the agent has answered', () => /^\d+\n/.exec(running.stdout)?.[0]);
+			return { running, accepted: Number(line) };
+		},
+	};
+}
+
 describeInNamespaces('listeners of a quiet topic', () => {
 	it.each(['http', 'https'])(
 		'lose their places when their host is lost, but not while they are suspended, over %s',
 		async (scheme) => {
-			const network = await Network.create({ hosts: 3 });
-			onTestFinished(() => network.close());
-			const [server, lost, healthy] = network.hosts as [Host, Host, Host];
-			const env = await variables(scheme, server);
-			await Agent.start(server, { name: 'a', env });
-			async function listen({ namespace }: Host, count: number) {
-				const program = [process.execPath, PROGRAM, `${scheme}://${server.address}:3001`, `${count}`, TOKEN];
-				const running = runInTest('ip', ['netns', 'exec', namespace, ...program], { env });
-				const line = await running.until('the agent has answered', () => /^\d+\n/.exec(running.stdout)?.[0]);
-				return { running, accepted: Number(line) };
-			}
-
+			const { network, lost, healthy, listen, connections } = await startAgent(scheme);
 			const suspended = await listen(healthy, 4);
 			suspended.running.signal('SIGSTOP');
 			expect([suspended.accepted, (await listen(lost, 16)).accepted]).toEqual([4, 12]);
-			await until('the agent has no unacknowledged data', async () => {
-				const sockets = await run('ip', ['netns', 'exec', server.namespace, 'ss', '-Hto', 'state', 'established']);
-				return !sockets.includes('timer:(on');
-			});
+			await until('the agent has no unacknowledged data', async () => !(await connections()).includes('timer:(on'));
 			await network.setLink(lost, 'down');
 
 			let accepted = 0;
@@ -59,4 +72,21 @@ describeInNamespaces('listeners of a quiet topic', () => {
 		},
 		150_000,
 	);
+
+	it('get the next event after an outage of their network, also if a stream was rejected earlier', async () => {
+		const { network, lost, listen, publish, connections } = await startAgent('http');
+		const { running, accepted } = await listen(lost, 17);
+		expect(accepted).toBe(16);
+		await expect.poll(connections).toContain('keepalive');
+		await expect.poll(connections, { timeout: 60_000, interval: 1_000 }).not.toContain('timer:');
+
+		await network.setLink(lost, 'down');
+		await staysFor(OUTAGE_MS, async () => expect((await connections()).trim().split('\n')).toHaveLength(16));
+		await network.setLink(lost, 'up');
+		publish();
+		await running.until(
+			'each listener has the event',
+			() => running.lines.filter((line) => line === 'event').length === 16,
+		);
+	}, 150_000);
 });

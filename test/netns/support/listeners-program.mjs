@@ -1,4 +1,5 @@
 // Opens streams of `MeshHear` on a quiet topic, prints how many the agent has accepted, and keeps those open.
+// It prints `event` for each one that arrives.
 // Arguments: the URL of the status API, the number of streams, and the admin token.
 
 import { once } from 'node:events';
@@ -17,6 +18,7 @@ async function isAccepted() {
 		authorization: `Bearer ${token}`,
 	});
 	call.end(Buffer.concat([Buffer.from([0, 0, 0, 0, action.length]), action]));
+	call.on('data', () => console.log('event'));
 	const [headers] = await once(call, 'response');
 	if (headers['grpc-status'] === undefined) return true;
 	session.destroy();
