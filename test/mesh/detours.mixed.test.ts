@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { CHANNEL_LIMITS } from '../../src/mesh/channels/limits.ts';
 import type { Mesh } from '../../src/mesh/index.ts';
 import type { TestCluster } from '../../src/testing/index.ts';
-import { CUT, channelHubOf, cutPath, failuresDuring, type Rig, withRig } from '../support/cut-paths.ts';
+import { CUT, channelHubOf, cutPath, FIVE, failuresDuring, type Rig, withRig } from '../support/cut-paths.ts';
 import { casesOfSuite, slowIt } from '../support/slow.ts';
 
 const RARE_PROBES = { protocolPeriodMs: 60_000, ackTimeoutMs: 30_000 };
@@ -305,3 +305,14 @@ it.each([
 		await expect(a.request('b', 'get', '', { timeoutMs: 15_000 })).resolves.toBeDefined();
 	}),
 );
+
+it('a busy member that is cut off from six others loses nothing through its only helper, if that is idle', () =>
+	withRig({ names: [...FIVE, 'f', 'g', 'helper'] }, async (rig) => {
+		const { cluster } = rig;
+		const losses: unknown[] = [];
+		for (const mesh of cluster.nodes)
+			for (const event of ['dead', 'missed'] as const) mesh.on(event, (loss: unknown) => losses.push(loss));
+		cluster.busy('b', { turnMs: 300 });
+		cluster.link('b', ['a', 'c', 'd', 'e', 'f', 'g'], CUT);
+		expect([await failuresDuring(rig, 15_000), losses]).toEqual([[], []]);
+	}));
