@@ -3,10 +3,13 @@
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, expect, it, vi } from 'vitest';
+import { afterAll, expect, it, onTestFinished, vi } from 'vitest';
+import { createMesh, type Mesh, type MeshOptions } from '../../src/mesh/index.ts';
 import { startAgentProcess } from '../support/agent-process.ts';
 import { BINARY, cli } from '../support/cli.ts';
+import { freePort } from '../support/ports.ts';
 import { runInTest } from '../support/run-in-test.ts';
+import { until } from '../support/until.ts';
 import type { NodeOptions } from './support/mesh-node.ts';
 import { MeshProcess } from './support/mesh-process.ts';
 import { staysFor } from './support/quiet.ts';
@@ -153,6 +156,35 @@ describeWithSerfs('queries', () => {
 		await mesh.query('load', { to: ['serf-2'], timeoutMs: 1_000 });
 		expect(await asked.lines()).toEqual(['load:']);
 		expect([...serf.complaints, ...other.complaints]).toEqual([]);
+	});
+
+	it('are answered once by a node that has restarted, and gets them before the member list', async () => {
+		const serf = await SerfAgent.start({ name: 'serf-1', ...LAN });
+		const startNode = async (name: string, options: MeshOptions): Promise<Mesh> => {
+			const mesh = await createMesh({ name, compat: 'serf', bindHost: '127.0.0.1', port: 0, ...options });
+			onTestFinished(() => mesh.close());
+			return mesh;
+		};
+		const caller = await startNode('caller', { seeds: [serf.address] });
+		const previous = await startNode('owner', { seeds: [serf.address], port: await freePort() });
+		await Promise.all([caller, previous].map((mesh) => mesh.ready({ members: 3 })));
+		await previous.close();
+
+		const owner = await startNode('owner', { port: previous.address.port });
+		const runs: string[] = [];
+		owner.handle('work', (message) => {
+			runs.push(message.text());
+			return message.text();
+		});
+		const texts = Array.from({ length: 20 }, (_, index) => `${index}`).sort();
+		const replies = texts.map(async (text) =>
+			(await caller.request('owner', 'work', text, { timeoutMs: 20_000 })).text(),
+		);
+		await until('the requests have arrived', () => owner.status.counters.traffic.user.packetsReceived >= texts.length);
+		expect(runs).toEqual([]);
+		await owner.join([serf.address]);
+		expect(await Promise.all(replies)).toEqual(texts);
+		await staysFor(1_500, async () => expect(runs.toSorted()).toEqual(texts));
 	});
 
 	it('have their responses relayed in both directions', async () => {
