@@ -1,5 +1,6 @@
 // With `declaration: true`, as in a new NestJS project, a user can return the library's results without annotations.
 
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import ts from 'typescript';
 import { afterAll, beforeAll, expect, it } from 'vitest';
@@ -103,6 +104,16 @@ it.each(COMPILERS)(
 		expect(installed.compile({ 'all.cts': all, 'topics.cts': WITH_TOPICS }, FLAGS, compiler)).toBe('');
 	},
 );
+
+it.each(COMPILERS)("another file can export a group of the manual's typed mesh in TypeScript %s", (_, compiler) => {
+	const manual = readFileSync(join(import.meta.dirname, '../../docs/extras/messages.md'), 'utf8');
+	const [topics] = /^(export )?interface Topics \{.*?^\}/ms.exec(manual)!;
+	const files = {
+		'mesh.mts': `import { createMesh } from 'longbow-mesh';\n${topics}\nexport const mesh = await createMesh<Topics>();`,
+		'stores.mts': "import { mesh } from './mesh.mjs';\nexport const stores = mesh.group({ role: 'store' });",
+	};
+	expect(installed.compile(files, FLAGS, compiler)).toBe('');
+});
 
 it.each(COMPILERS)('events and the status behave like interfaces in TypeScript %s', (_, compiler) => {
 	expect(installed.compile({ 'entries.mts': WITH_ENTRIES }, FLAGS, compiler)).toBe('');
