@@ -19,5 +19,3 @@ updates:
         update-types: ["version-update:semver-minor"]
       - dependency-name: typescript
         update-types: ["version-update:semver-minor"]
-      - dependency-name: typescript-7
-        update-types: ["version-update:semver-minor"]
