@@ -5,6 +5,7 @@ import type { Mesh } from '../../src/mesh/index.ts';
 import { createCounters } from '../../src/rate-limit/index.ts';
 import { tag, why } from '../../src/serve/actions/answers.ts';
 import type { ActionContext } from '../../src/serve/actions/index.ts';
+import { createAdapter } from '../../src/socket-io/index.ts';
 import { type NodeOptions, runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { converged, startNodes } from '../support/simulated.ts';
 import { chatOn } from '../support/socket-io/chats.ts';
@@ -108,6 +109,7 @@ describe('half an emoji', () => {
 			io.emit('news', 1);
 			await cluster.sleep(1_000);
 			expect(events).toContainEqual(['news', 1]);
+			expect(() => createAdapter(b, { key: ARRIVED })).not.toThrow();
 		}));
 
 	it('in the body of an action names a tag or a member', () =>
