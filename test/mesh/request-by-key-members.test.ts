@@ -194,6 +194,15 @@ describe('the first member, while it is only suspect,', () => {
 			]);
 		}));
 
+	it('takes no room from the repetitions in a Serf cluster', () =>
+		withOwners({ options: { compat: 'serf' } }, async ({ cluster, caller, route }) => {
+			for (const name of route.slice(0, 2)) {
+				cluster.vanish(name);
+				await Promise.all(Array.from({ length: 1_000 }, () => caller.requestByKey(KEY, 'get')));
+			}
+			expect((await caller.requestByKey(KEY, 'get')).from).toBe(route[2]);
+		}));
+
 	it('answers if all owners are busy, and are suspected again and again', () =>
 		withOwners({ size: 6 }, async ({ cluster, caller, route, attempts }) => {
 			for (const name of route) cluster.busy(name, { turnMs: 1_000 });
