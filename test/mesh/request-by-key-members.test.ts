@@ -182,6 +182,19 @@ describe('the first member, while it is only suspect,', () => {
 			expect((await reply).from).toBe(route[1]);
 		}));
 
+	it('ends the call with its error if the second one fails', () =>
+		withOwners({}, async ({ cluster, caller, route }) => {
+			cluster.node(route[0]).handle('set', () => Promise.reject(new Error('no such user')));
+			cluster.node(route[1]).handle('set', never);
+			cluster.pause(route[0]);
+			const error = errorOf(caller.requestByKey(KEY, 'set'));
+			await cluster.sleep(1_500);
+			cluster.resume(route[0]);
+			await cluster.sleep(100);
+			cluster.kill(route[1]);
+			expect(await error).toMatchObject({ code: 'MESH_HANDLER_FAILED', message: 'no such user', member: route[0] });
+		}));
+
 	it('does not delay the error of the second one', () =>
 		withOwners({}, async ({ cluster, caller, route }) => {
 			cluster.node(route[1]).handle('set', () => Promise.reject(new Error('no such user')));
