@@ -117,6 +117,30 @@ describe('the limit of two members', () => {
 		}),
 	);
 
+	it('does not count members that leave together while requests are on their way', () =>
+		withOwners({ size: 8, workMs: 0 }, async ({ cluster, caller, route }) => {
+			const names = ['caller', ...route];
+			cluster.link(names, names, { delayMs: 2 });
+			const calls: Promise<unknown>[] = [];
+			for (let key = 0; key < 400; key++, await cluster.sleep(0.1)) {
+				if (key === 100) for (const name of route.slice(0, 5)) void cluster.node(name).leave();
+				calls.push(caller.requestByKey(key, 'get'));
+			}
+			await expect(Promise.all(calls)).resolves.toHaveLength(400);
+		}));
+
+	it('counts members that leave because of the request', () =>
+		withOwners({}, async ({ cluster, caller, route }) => {
+			for (const name of route) {
+				cluster.node(name).handle('bad', () => {
+					void cluster.node(name).leave();
+					return never();
+				});
+			}
+			const { message } = await errorOf(caller.requestByKey(KEY, 'bad', '', PATIENT));
+			expect(message).toContain(`both ${route[0]} and ${route[1]} failed`);
+		}));
+
 	it('does not count a lost successor of a member that has refused', () =>
 		withOwners({}, async (service) => {
 			const { cluster, caller, route, runs } = service;
