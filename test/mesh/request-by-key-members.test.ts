@@ -82,8 +82,9 @@ describe.each(CLUSTERS.slice(0, 2))('%s', (_, options) => {
 			// Calls that end in between shuffle the node's lists, and 300 need more than one turn.
 			for (let version = 0; version < 300; version++) {
 				calls.push(caller.requestByKey(KEY, 'set', version, PATIENT));
-				await errorOf(caller.requestByKey(KEY, 'get', '', { timeoutMs: 1 }));
+				void errorOf(caller.requestByKey(KEY, 'get', '', { timeoutMs: 1 }));
 			}
+			await cluster.sleep(100);
 			if (fault === 'restart') {
 				cluster.kill(route[0]);
 				await startOwner(route[0]).then(() => serve(route[0]));
@@ -117,16 +118,18 @@ describe('the limit of two members', () => {
 		}),
 	);
 
-	it('does not count members that leave together while requests are on their way', () =>
-		withOwners({ size: 8, workMs: 0 }, async ({ cluster, caller, route }) => {
-			const names = ['caller', ...route];
-			cluster.link(names, names, { delayMs: 2 });
-			const calls: Promise<unknown>[] = [];
-			for (let key = 0; key < 400; key++, await cluster.sleep(0.1)) {
-				if (key === 100) for (const name of route.slice(0, 5)) void cluster.node(name).leave();
-				calls.push(caller.requestByKey(key, 'get'));
-			}
-			await expect(Promise.all(calls)).resolves.toHaveLength(400);
+	it('does not count members that leave while the request is on its way', () =>
+		withOwners({}, async ({ cluster, caller, route, runs }) => {
+			cluster.link('caller', route, { delayMs: 20 });
+			void cluster.node(route[0]).leave();
+			await cluster.sleep(10);
+			const reply = caller.requestByKey(KEY, 'get');
+			await cluster.until(() => caller.route(KEY)[0].name === route[1]);
+			// The successor has answered by now, but the caller has not sent it the request yet.
+			await cluster.sleep(30);
+			void cluster.node(route[1]).leave();
+			await reply;
+			expect(runs).toEqual([route[2]]);
 		}));
 
 	it('counts members that leave because of the request', () =>
@@ -272,11 +275,9 @@ describe('the wait for a successor', () => {
 		}));
 
 	it('does not make earlier requests to a paused member expire', () =>
-		withOwners({ options: { suspicionTimeoutMs: 30_000 } }, async (service) => {
-			const { cluster, caller, route } = service;
+		withOwners({ options: { suspicionTimeoutMs: 30_000 } }, async ({ cluster, caller, route }) => {
 			cluster.kill(route[0]);
 			const byKey = caller.requestByKey(KEY, 'get');
-			await untilSuspect(service, route[0]);
 			cluster.pause(route[1]);
 			const plain = caller.request(route[1], 'get', '', PATIENT);
 			await byKey;
