@@ -115,6 +115,13 @@ it.each(COMPILERS)("another file can export a group of the manual's typed mesh i
 	expect(installed.compile(files, FLAGS, compiler)).toBe('');
 });
 
+it("an application's transport can have fields with the names of former internal members", () => {
+	const source = `import type { Transport } from 'longbow-mesh/net';
+declare const inner: Transport;
+export const transport: Transport = { ...inner, socketCount: 0, takeBacklog: true, oneSocketReason: '', addIPv6: false };`;
+	expect(installed.compile({ 'transport.mts': source }, FLAGS)).toBe('');
+});
+
 it.each(COMPILERS)('events and the status behave like interfaces in TypeScript %s', (_, compiler) => {
 	expect(installed.compile({ 'entries.mts': WITH_ENTRIES }, FLAGS, compiler)).toBe('');
 });
