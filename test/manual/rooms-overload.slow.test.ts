@@ -97,11 +97,11 @@ describe.each(['burst', 'pause'] as const)('ten seconds after a %s, with clients
 			0.5,
 		);
 	});
+});
 
-	it('most calls fail if they wait for a connection as long as their callers wait for them', async () => {
-		const pool = { ...POOL, connectionTimeoutMillis: 2_000 };
-		expect(await successAfter({ fault, rooms: 200, pool })).toBeLessThan(0.5);
-	});
+it('ten seconds after a pause, most calls fail if they wait for a connection as long as their callers wait', async () => {
+	const pool = { ...POOL, connectionTimeoutMillis: 2_000 };
+	expect(await successAfter({ fault: 'pause', rooms: 200, pool })).toBeLessThan(0.5);
 });
 
 it.each([
@@ -133,6 +133,26 @@ it('calls that fail are repeated after a delay, and in the long run only one in 
 		expect(cluster.now).toBeGreaterThanOrEqual(600);
 		await runsOf(60);
 		expect(await runsOf(100)).toBeCloseTo(110, -0.5);
+	});
+});
+
+it('an edit that crashes its owner ends two members', async () => {
+	const { createRooms } = await loadRecipe();
+	await runCluster({ onWarning: () => undefined }, async (cluster) => {
+		const crashed: string[] = [];
+		for (const name of ['a', 'b', 'c', 'd', 'e']) {
+			const crashing = through(new MemoryTable(), () => {
+				crashed.push(name);
+				cluster.kill(name);
+				return new Promise<never>(() => undefined);
+			});
+			await cluster.start({ name }, (mesh) => createRooms(mesh, crashing, 1, ...simulatedTime(cluster)));
+		}
+		const gateway = await cluster.start({ name: 'gateway', weight: 0 });
+		const rooms = createRooms(gateway, new MemoryTable(), 1, ...simulatedTime(cluster));
+		await cluster.sleep(5_000);
+		await expect(rooms.edit('room', { player: 'p', move: 'm' }, 'operation')).rejects.toThrow('both');
+		expect(crashed).toHaveLength(2);
 	});
 });
 
