@@ -67,7 +67,7 @@ describe('the timing check', () => {
 		expect(found.result).toBe('warn');
 		expect(found.text).toBe('rtt p99 140ms is above ackTimeout 100ms; 31 suspicions in 10m, all refuted');
 		expect(found.try[0]).toBe(
-			'LONGBOW_GOSSIP_ACK_TIMEOUT=200ms LONGBOW_GOSSIP_PROTOCOL_PERIOD=400ms LONGBOW_GOSSIP_SUSPICION_TIMEOUT=10s on every member (based on the measured round trips)',
+			'LONGBOW_GOSSIP_ACK_TIMEOUT=200ms LONGBOW_GOSSIP_PROTOCOL_PERIOD=400ms LONGBOW_GOSSIP_SUSPICION_TIMEOUT=10s on every member (based on the measured round trips), unless the doctors of other members find only this node slow',
 		);
 		expect(found.try[1]).toContain('longbow-mesh sim --rtt 140ms --ack-timeout 200ms --period 400ms');
 	});
