@@ -17,10 +17,10 @@ export interface SocketControl {
 }
 
 /**
- * A symbol, because any name could be a field of an application's transport. It is global, because the transport may
- * come from another copy of the library.
+ * Not an identifier, because any identifier could be a field of an application's transport. Not a symbol, because the
+ * trap of a proxy around the transport may expect a string.
  */
-export const SOCKET_CONTROL: unique symbol = Symbol.for('longbow-mesh.sockets');
+export const SOCKET_CONTROL = 'longbow-mesh.sockets';
 
 /** Empty for a transport of the application. */
 export function socketControlOf(transport: object): Partial<SocketControl> {

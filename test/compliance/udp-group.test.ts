@@ -283,7 +283,7 @@ it('a node asks a transport for its backlog through a proxy that binds only the 
 	expect(socketCount).toHaveReturned();
 });
 
-it("a node reads no undocumented name of the application's transport, which could be a field of its own", async () => {
+it("a node reads no undocumented identifier of the application's transport, which could be a field of its own", async () => {
 	const inner = transportOf({ streams: true });
 	const own: Transport = {
 		faults: inner.faults,
@@ -300,8 +300,9 @@ it("a node reads no undocumented name of the application's transport, which coul
 	expect(oneSocketReasonOf(mesh)).toBeUndefined();
 	await peer.close();
 	await until('the peer is dead', () => mesh.members.length === 1);
-	const documented = [...Object.keys(own), 'retain'];
-	expect([...read].filter((key) => typeof key === 'string' && !documented.includes(key))).toEqual([]);
+	const documented: unknown[] = [...Object.keys(own), 'retain'];
+	// Nor a symbol, which the trap of a proxy may be unable to print.
+	expect([...read].filter((key) => !documented.includes(key))).toEqual(['longbow-mesh.sockets']);
 });
 
 it.each([
