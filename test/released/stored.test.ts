@@ -55,7 +55,11 @@ interface Setting {
 	readonly name: string;
 	readonly env: string;
 	readonly value: string;
+	readonly source: string;
 }
+
+/** The defaults that differ from those of a release. A value that the user has set still holds. */
+const NEW_DEFAULTS: Readonly<Record<string, string>> = { 'gossip.udpSockets': '16' };
 
 await describeStoredFiles((release) => {
 	const { binary } = release;
@@ -158,5 +162,8 @@ function commandsOf({ paragraphs }: Script): string {
 
 /** Expects every released setting. Additional settings and fields are allowed. */
 function expectAll(released: readonly Setting[], current: readonly Setting[]): void {
-	for (const setting of released) expect(current.find(({ name }) => name === setting.name)).toMatchObject(setting);
+	for (const setting of released) {
+		const value = (setting.source === 'default' && NEW_DEFAULTS[setting.name]) || setting.value;
+		expect(current.find(({ name }) => name === setting.name)).toMatchObject({ ...setting, value });
+	}
 }
