@@ -55,7 +55,7 @@ interface Setting {
 	readonly name: string;
 	readonly env: string;
 	readonly value: string;
-	readonly source: string;
+	readonly origin: { readonly source: string };
 }
 
 /** The defaults that differ from those of a release. A value that the user has set still holds. */
@@ -163,7 +163,7 @@ function commandsOf({ paragraphs }: Script): string {
 /** Expects every released setting. Additional settings and fields are allowed. */
 function expectAll(released: readonly Setting[], current: readonly Setting[]): void {
 	for (const setting of released) {
-		const value = (setting.source === 'default' && NEW_DEFAULTS[setting.name]) || setting.value;
+		const value = (setting.origin.source === 'default' && NEW_DEFAULTS[setting.name]) || setting.value;
 		expect(current.find(({ name }) => name === setting.name)).toMatchObject({ ...setting, value });
 	}
 }
