@@ -17,6 +17,8 @@ import { type Host, Network, run } from './support/namespaces.ts';
 const PROGRAM = fileURLToPath(new URL('./support/listeners-program.mjs', import.meta.url));
 /** Longer than TCP keep-alive needs to drop a connection. */
 const OUTAGE_MS = 30_000;
+/** Longer than the agent leaves a connection silent. */
+const FIREWALL_TIMEOUT_S = 65;
 const TOKEN = 'the-admin-token-of-this-test';
 
 /** The variables of an agent on this host, and of its clients. */
@@ -30,6 +32,16 @@ async function variables(scheme: string, { address }: Host): Promise<NodeJS.Proc
 	const request = `req -x509 -newkey rsa:2048 -nodes -subj /CN=agent -addext subjectAltName=IP:${address}`;
 	await run('openssl', [...request.split(' '), '-keyout', key, '-out', cert]);
 	return { ...plain, LONGBOW_META_TLS_CERT: cert, LONGBOW_META_TLS_KEY: key, NODE_EXTRA_CA_CERTS: cert };
+}
+
+/** Lets the host forget idle connections, and drop their later packets, as a NAT does. */
+async function addFirewall({ namespace }: Host): Promise<void> {
+	const rules =
+		'table inet firewall {\n chain in {\n type filter hook input priority 0\n ct state invalid drop\n }\n}\n';
+	await run('ip', ['netns', 'exec', namespace, 'nft', '-f', '-'], rules);
+	const settings = [`timeout_established=${FIREWALL_TIMEOUT_S}`, 'loose=0'];
+	const names = settings.map((setting) => `net.netfilter.nf_conntrack_tcp_${setting}`);
+	await run('ip', ['netns', 'exec', namespace, 'sysctl', '-w', ...names]);
 }
 
 async function startAgent(scheme: string) {
@@ -88,5 +100,21 @@ describeInNamespaces('listeners of a quiet topic', () => {
 			'each listener has the event',
 			() => running.lines.filter((line) => line === 'event').length === 16,
 		);
+	}, 150_000);
+
+	it('get the next event behind a firewall that forgets idle connections, and after an outage of a minute', async () => {
+		const { network, lost, healthy, listen, publish, connections } = await startAgent('http');
+		await addFirewall(healthy);
+		const listeners = [await listen(healthy, 1), await listen(lost, 1)];
+		await until('the agent has no unacknowledged data', async () => !(await connections()).includes('timer:(on'));
+
+		await network.setLink(lost, 'down');
+		await staysFor(1_000 * (FIREWALL_TIMEOUT_S + 3), async () =>
+			expect((await connections()).trim().split('\n')).toHaveLength(2),
+		);
+		await network.setLink(lost, 'up');
+		publish();
+		for (const { running } of listeners)
+			await running.until('the listener has the event', () => running.lines.includes('event'));
 	}, 150_000);
 });
