@@ -37,3 +37,16 @@ it.each([
 ])('finds %s', (_, pairs, clusterSize, names) => {
 	expect(fewInvolved(pairs.split(' ').map(parse), clusterSize)).toEqual(names);
 });
+
+it.each([
+	[32, 32],
+	[33, 0],
+	[3_000, 0],
+])('of %i suspects in a cluster of 10,000, names %i', (count, named) => {
+	const suspicions = Array.from({ length: 3 * count }, (_, i) => ({
+		suspect: `suspect-${i % count}`,
+		accuser: `accuser-${i}`,
+		isRefuted: true,
+	}));
+	expect(fewInvolved(suspicions, 10_000)).toHaveLength(named);
+});

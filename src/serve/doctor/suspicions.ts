@@ -4,6 +4,8 @@ import { isMarkChange, type MeshEvent } from '../../swim/index.ts';
 
 /** Number of false suspicions in ten minutes, of this node or of the others, that causes a warning. */
 export const MANY_SUSPICIONS = 3;
+/** More members are not a few in any cluster. Each also costs a pass over the suspicions, which blocks the node. */
+const FEW_MAX = 32;
 
 export interface Suspicion {
 	readonly suspect: string;
@@ -35,12 +37,14 @@ export function suspicionsIn(events: readonly MeshEvent[], self: string): Suspic
 
 /**
  * The members without which most of the suspicions, and the warning, would not exist; none if that takes half of the
- * cluster. Accusers count too, because a member that loses packets or is busy also suspects healthy members.
+ * cluster, or more than `FEW_MAX`. Accusers count too, because a member that loses packets or is busy also suspects
+ * healthy members.
  */
 export function fewInvolved(suspicions: readonly Suspicion[], clusterSize: number): string[] {
 	const names: string[] = [];
 	let rest = suspicions;
 	while (rest.length >= Math.min(MANY_SUSPICIONS, suspicions.length / 2) && rest.length > 0) {
+		if (names.length === FEW_MAX) return [];
 		const name = mostInvolved(rest);
 		names.push(name);
 		rest = rest.filter(({ suspect, accuser }) => suspect !== name && accuser !== name);
