@@ -6,6 +6,7 @@ import { createCounters } from '../../src/rate-limit/index.ts';
 import { tag, why } from '../../src/serve/actions/answers.ts';
 import type { ActionContext } from '../../src/serve/actions/index.ts';
 import { createAdapter } from '../../src/socket-io/index.ts';
+import { ringObject } from '../../src/status/index.ts';
 import { type NodeOptions, runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { converged, startNodes } from '../support/simulated.ts';
 import { chatOn } from '../support/socket-io/chats.ts';
@@ -127,3 +128,9 @@ describe('half an emoji', () => {
 			await cluster.until(() => plain.member(CUT)?.state === 'suspect');
 		}));
 });
+
+it('a tag value that is no string matches no member in ringObject', () =>
+	withPair({}, async (plain) => {
+		const tags = JSON.parse('{ "shard": 1 }');
+		expect(ringObject(plain.status, { tags }).size).toBe(0);
+	}));
