@@ -137,7 +137,7 @@ class Running implements AsyncDisposable {
 		return 1_024 * Number(kib);
 	}
 
-	/** `host:port` of its only UDP socket. Read from /proc, because not every program prints it. */
+	/** `host:port` of its UDP sockets. Read from /proc, because not every program prints it. */
 	get gossip(): string {
 		const { pid } = this.#child;
 		const own = readdirSync(`/proc/${pid}/fd`).map((fd) => readlinkSync(`/proc/${pid}/fd/${fd}`));
@@ -162,6 +162,7 @@ interface Start {
 interface Rest {
 	/** Percent of one core at each of the `--minutes`. */
 	readonly cpu: readonly number[];
+	/** Resident memory at the last of the `--minutes`. */
 	readonly bytes: number;
 	/** Resident memory after each interface has been used; 0 for programs without interfaces. */
 	readonly usedBytes: number;
@@ -184,14 +185,13 @@ async function restTogether(
 		await until('all know each other', () => cluster.nodes.every((mesh) => mesh.members.length === members), 60_000);
 		const beganAt = performance.now();
 		const cpu = running.map((): number[] => []);
-		let bytes: number[] = [];
 		for (const minute of minutes) {
 			await setTimeout(beganAt + minute * 60_000 - performance.now());
 			const before = running.map(({ cpuMs }) => cpuMs);
 			await setTimeout(WINDOW_MS);
 			for (const [i, process] of running.entries()) cpu[i]!.push((100 * (process.cpuMs - before[i]!)) / WINDOW_MS);
-			if (bytes.length === 0) bytes = running.map((process) => process.bytes);
 		}
+		const bytes = running.map((process) => process.bytes);
 		const used: number[] = [];
 		for (const process of running) {
 			await process.program.look?.(process.line);
@@ -215,7 +215,7 @@ function rowOf(what: string, starts: readonly Start[], rests: readonly Rest[], m
 		'CPU ms until then': round(spread(starts.map(({ cpuMs }) => cpuMs)).median),
 		...Object.fromEntries(
 			minutes.map((minute, i) => [
-				i === 0 ? 'idle CPU %' : `CPU % after ${minute} min`,
+				i === minutes.length - 1 ? 'idle CPU %' : `CPU % after ${minute} min`,
 				round(median(({ cpu }) => cpu[i]!)),
 			]),
 		),
@@ -229,14 +229,14 @@ const { values } = parseArgs({
 		starts: { type: 'string', default: '11' },
 		/** Number of idle runs. Each lasts until the last of the `--minutes`. */
 		rests: { type: 'string', default: '1' },
-		minutes: { type: 'string', default: '1,5' },
+		minutes: { type: 'string', default: '0.5,5' },
 		members: { type: 'string', default: '50' },
 		json: { type: 'boolean', default: false },
 	},
 });
 const minutes = values.minutes.split(',').map(Number);
 const report = new Report(
-	`One process per program: started alternately, then idle together in one cluster of ${values.members}, all with a period of ${PERIOD_MS} ms. CPU use is measured after ${minutes[0]} min. Medians; MB are 10⁶ bytes, resident.`,
+	`One process per program: started alternately, then idle together in one cluster of ${values.members}, all with a period of ${PERIOD_MS} ms. Idle CPU use and memory are measured after ${minutes.at(-1)} min, and each CPU use over ${WINDOW_MS / 1_000} s. Medians; MB are 10⁶ bytes, resident.`,
 	values.json,
 );
 const found = findMemberlist();

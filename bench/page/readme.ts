@@ -34,7 +34,7 @@ export function memberlistRows(results: Results): Row[] {
 		line('all suspect a hung process, ms', cluster('crash', `stopped process: ${suspect}`)),
 		line('pauses of 500 ms that cause suspicion, %', cluster('pauses', '500 ms')),
 		line('pauses of 700 ms that cause suspicion, %', cluster('pauses', '700 ms')),
-		line('idle CPU, % of a core', oneNode('idle CPU %')),
+		line('idle CPU after five minutes, % of a core', oneNode('idle CPU %')),
 		line('memory, MB', oneNode('memory MB')),
 		line('start-up, ms', oneNode('ready ms')),
 	].flat();

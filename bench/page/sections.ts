@@ -49,9 +49,9 @@ export const SECTIONS: readonly Section[] = [
 	bench('busy', 130, { smoke: '--seconds 1 --limit 1 --only one.300' }),
 	bench('busy crashes', 100, { name: 'busy-crashes', smoke: '--runs 1 --limit 1' }),
 	bench('mass-loss real', 90, { name: 'mass-loss-real', smoke: '--smoke' }),
-	bench('one-node --starts 7 --minutes 0.5 --members 20', 75, {
-		smoke: '--starts 1 --minutes 0 --members 5',
-		columns: ['what', 'ready ms', 'CPU ms until then', 'idle CPU %', 'memory MB'],
+	bench('one-node --starts 7 --members 20', 350, {
+		smoke: '--starts 1 --minutes 0.5,1 --members 5',
+		columns: ['what', 'ready ms', 'CPU ms until then', 'CPU % after 0.5 min', 'idle CPU %', 'memory MB'],
 	}),
 	peers('crash', 240),
 	peers('pauses', 120),
