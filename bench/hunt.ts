@@ -1,7 +1,8 @@
 // A long seed search with random fault profiles: `npm run bench -- hunt [first seed] [runs] [seconds per run]`.
 
 import { createHash } from 'node:crypto';
-import { caseLine, type HuntReport, hunt, reproduction, WEATHER_CLASSES } from '../src/sim/index.ts';
+import { type HuntReport, WEATHER_CLASSES } from '../src/sim/index.ts';
+import { caseLine, hunt, reproduction } from '../test/support/hunt.ts';
 
 const [seed = 1, runs = 300, seconds = 15] = process.argv.slice(2).map(Number);
 const REPORT_EVERY = 100;

@@ -3,7 +3,7 @@
 import type { MemberObject } from '../../src/status/index.ts';
 import type { AgentClient } from './client.ts';
 
-/** Milliseconds since 1970. Agents of all releases report their current time as their own `LastSeen`. */
+/** Milliseconds since 1970. An agent reports its current time as its own `LastSeen`. */
 export function timeOfAgent(self: MemberObject | undefined): number {
 	return self?.LastSeen ? Date.parse(self.LastSeen) : Date.now();
 }

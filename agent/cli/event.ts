@@ -4,7 +4,7 @@ import type { HeardMessage, PublishAnswer } from '../../src/serve/actions/index.
 import { plural, shellWord } from '../../src/status/index.ts';
 import { type AgentClient, agentClient } from './client.ts';
 import type { Command, Invocation } from './command.ts';
-import { CliError, usageError, warn } from './errors.ts';
+import { usageError, warn } from './errors.ts';
 import { dataText } from './message-text.ts';
 import { interrupted } from './signals.ts';
 import { printable } from './terminal.ts';
@@ -34,15 +34,9 @@ export const event: Command = {
 };
 
 /** The agent stops waiting for silent members before this command stops waiting for the agent. */
-async function publish(client: AgentClient, body: object): Promise<PublishAnswer> {
+function publish(client: AgentClient, body: object): Promise<PublishAnswer> {
 	const timeoutMs = Math.min(Math.ceil(client.timeoutMs * 0.6), 600_000);
-	try {
-		return await client.call('MeshPublish', { ...body, timeoutMs });
-	} catch (error) {
-		// An older agent rejects the field before it sends anything.
-		if (!(error instanceof CliError && error.why?.startsWith('body.timeoutMs is unknown'))) throw error;
-		return client.call('MeshPublish', body);
-	}
+	return client.call('MeshPublish', { ...body, timeoutMs });
 }
 
 function recipientLines({ received = [], unconfirmed = [] }: PublishAnswer): readonly string[] {

@@ -188,7 +188,7 @@ function fromText(text: string | undefined, origin: Found['origin'], isCommand =
 function quoteWarnings(name: OptionName, { given, origin, quoted }: Found): string[] {
 	if (quoted === undefined || (name !== 'gossip.label' && name !== 'nodeId')) return [];
 	return [
-		`${labelOf(name, origin)}: the quotes around ${quoted} are not part of the value, which is ${JSON.stringify(given)}; to keep them, as earlier versions did, write "${quoted}"`,
+		`${labelOf(name, origin)}: the quotes around ${quoted} are not part of the value, which is ${JSON.stringify(given)}; to keep them, write "${quoted}"`,
 	];
 }
 

@@ -123,7 +123,7 @@ describe('quotes around a whole variable', () => {
 		const { config, warnings } = ofEnv({ LONGBOW_GOSSIP_LABEL: '"prod"', LONGBOW_GOSSIP_PORT: "'7000'" });
 		expect([config.gossip.label, config.gossip.port]).toEqual(['prod', 7_000]);
 		expect(warnings).toEqual([
-			'LONGBOW_GOSSIP_LABEL: the quotes around "prod" are not part of the value, which is "prod"; to keep them, as earlier versions did, write ""prod""',
+			'LONGBOW_GOSSIP_LABEL: the quotes around "prod" are not part of the value, which is "prod"; to keep them, write ""prod""',
 		]);
 		expect(ofEnv({ LONGBOW_GOSSIP_LABEL: '""prod""' }).config.gossip.label).toBe('"prod"');
 	});

@@ -20,7 +20,7 @@ export async function publishWithin(
 			const receipt = await Promise.race([mesh.publish(topic, data), expiry.promise]);
 			return { told: null, of: receipt?.of ?? others.length };
 		}
-		const names = others.filter((member) => supports(member, 'directMessages')).map(({ name }) => name);
+		const names = others.filter((member) => supports(member, 'channels')).map(({ name }) => name);
 		const acknowledged = new Set<string>();
 		// `publish` only counts acknowledgements, and waits for a silent member until it is declared dead.
 		const deliveries = names.map(async (name) => {

@@ -2,9 +2,9 @@
 
 import { afterEach, describe, expect, it } from 'vitest';
 import type { LiveDocument } from '../../src/serve/actions/index.ts';
-import { followAction } from '../../src/serve/flight/index.ts';
 import { fold, type LiveSnapshot } from '../../src/status/index.ts';
 import { closeAll, serveFlight } from '../../test/support/flight-server.ts';
+import { followAction } from '../../test/support/follow-action.ts';
 import { testMember, testSource } from '../../test/support/status-source.ts';
 
 afterEach(closeAll);

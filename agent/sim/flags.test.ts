@@ -1,7 +1,7 @@
 // Parsing and validation of the `sim` flags.
 
 import { describe, expect, it } from 'vitest';
-import { drawRun } from '../../src/sim/index.ts';
+import { drawRun, simulate } from '../../src/sim/index.ts';
 import { captured } from '../../test/support/captured-terminal.ts';
 import { applyNumbers, readRequest, type SimRequest } from './flags.ts';
 
@@ -31,6 +31,11 @@ describe('sim flags', () => {
 		});
 		expect(weather).toMatchObject({ nodes: 10, streams: false, link: { loss: 0.03, delayMs: 1, jitterMs: 0.5 } });
 		expect(host).toEqual({ protocolPeriodMs: 1_000, ackTimeoutMs: 500, suspicionTimeoutMs: 10_000 });
+	});
+
+	it('accept the name `messages` in --checks, which checks nothing', () => {
+		const ran = (names: string) => simulate({ seed: 1, durationMs: 1_000, checks: request({ checks: names }).checks! });
+		expect(ran('caps,messages').checks).toEqual(ran('caps').checks);
 	});
 
 	it('control whether refused connections count as evidence of a crash', () => {

@@ -239,7 +239,8 @@ function readChecks(given: string | undefined): readonly string[] | undefined {
 	if (given === undefined || given === 'all') return undefined;
 	const known = CHECKERS.map(({ name }) => name);
 	const names = given.split(',').map((name) => name.trim());
-	if (!names.every((name) => known.includes(name)))
+	// `messages` is accepted, and checks nothing.
+	if (!names.every((name) => known.includes(name) || name === 'messages'))
 		throw wrong('checks', given, `all, or one or more of ${known.join(', ')}`);
 	return names;
 }

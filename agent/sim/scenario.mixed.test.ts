@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { drawRun, WEATHERS } from '../../src/sim/index.ts';
+import { drawRun, simulate, WEATHERS } from '../../src/sim/index.ts';
 import { slowIt } from '../../test/support/slow.ts';
 import { checkHosts, readScenario, type Scenario } from './scenario.ts';
 
@@ -37,6 +37,12 @@ describe('a scenario', () => {
 		expect(() => read(`{"history":[${'{},'.repeat(2_500_000)}{}]}`)).toThrow('limit of 2500000 lists and mappings');
 		const names = Array.from({ length: 100_001 }, (_, i) => `"${i}":0`);
 		expect(() => read(`{${names}}`)).toThrow('limit of 100000 different names');
+	});
+
+	it('may contain `weather.messages`, which has no effect', () => {
+		const hashOf = (weather: object) =>
+			simulate({ seed: 1, durationMs: 2_000, weather: read({ weather }).weather }).stateHash;
+		expect(hashOf({ nodes: 3, messages: 60 })).toBe(hashOf({ nodes: 3 }));
 	});
 
 	it('defaults to the calm profile for omitted fields', () => {

@@ -16,6 +16,7 @@ import {
 	KnownMembers,
 	type PacketHandler,
 	type Ping,
+	RULES_VERSION,
 	resolveConfig,
 	utf8,
 } from '../../src/swim/index.ts';
@@ -33,10 +34,10 @@ const CAUGHT_UP_MS = 20;
 /** The tags of the lightweight members. */
 export const ROLE = { role: 'api' };
 
-const { vsn, extensionVersion, packetBytes } = resolveConfig({ name: 'any' });
+const { vsn, packetBytes } = resolveConfig({ name: 'any' });
 const codec = createCodec({ packetBytes });
 const identities = new IdentityPool(codec.decodeTags);
-const META = codec.encodeTags({ ...ROLE, [EXTENSION_TAG]: String(extensionVersion) });
+const META = codec.encodeTags({ ...ROLE, [EXTENSION_TAG]: String(RULES_VERSION) });
 const ignore = (): void => undefined;
 
 /** A lightweight member, which keeps no view. */

@@ -20,7 +20,7 @@ RUN npm pkg delete devDependencies \
 	&& find node_modules -type f \( -name '*.d.*ts' -o -name '*.map' \) -exec rm {} +
 
 FROM ${NODE_IMAGE}
-ARG VERSION=0.16.0
+ARG VERSION=0.17.0
 ARG REVISION=unknown
 LABEL org.opencontainers.image.title="longbow-mesh" \
 	org.opencontainers.image.description="SWIM gossip membership, failure detection and a consistent-hash ring" \

@@ -11,7 +11,7 @@ const ESSENTIAL = 'Start here';
 export const WITHIN_MODULES = [ESSENTIAL, 'Functions', 'Classes', '*'];
 
 const ESSENTIAL_NAMES = ['createMesh', 'Mesh', 'MeshOptions', 'Member'];
-const LOW_LEVEL_FILES = ['net', 'serf', 'sim', 'status', 'swim', 'wire'];
+const LOW_LEVEL_FILES = ['net', 'sim', 'status', 'swim'];
 
 const manifest = JSON.parse(readFileSync('package.json', 'utf8'));
 

@@ -8,7 +8,6 @@ import { recordHost, replayAll } from '../../test/support/journals.ts';
 import { until } from '../../test/support/until.ts';
 import { MachineWorld } from '../../test/support/world.ts';
 import { memberObjects, whyDocument } from '../status/index.ts';
-import { MessageKind } from '../swim/index.ts';
 import { createFileJournal, type FileJournalOptions } from './file-journal.ts';
 import { readJournal } from './reader.ts';
 import * as rotation from './rotation.ts';
@@ -52,12 +51,11 @@ it('keeps rotating through a 60 s outage with heavy message traffic, within its 
 	const { journal, world, host, hosts, reasons } = await start({ maxBytes });
 	world.stall(hosts[3]!, 100_000);
 	for (let id = 0; id < 3_000; id++) {
-		const body = new Uint8Array(id % 10 === 0 ? 5_000 : 900);
-		world.sim.input(hosts[id % 2]!.sim, { type: 'tell', id, kind: MessageKind.published, body });
+		world.input(hosts[id % 2]!, { type: 'broadcast', body: new Uint8Array(900) });
 		world.run(20);
 	}
 	await Promise.all([journal.close(), journal.close()]);
-	expect(host.machine.counters.messages.received).toBeGreaterThan(1_000);
+	expect(host.machine.counters.traffic.user.packetsReceived).toBeGreaterThan(500);
 	expect(reasons).toEqual([]);
 	const all = await files();
 	expect(all).toHaveLength(4);
@@ -67,7 +65,7 @@ it('keeps rotating through a 60 s outage with heavy message traffic, within its 
 	expect(times.at(-1)).toBe(63_000);
 	expect(Math.max(...times.slice(1).map((at, i) => at - times[i]!))).toBeLessThan(2_000);
 	const { player } = replayAll(all.at(-1)!);
-	expect(player.source.counters.messages).toEqual(host.machine.counters.messages);
+	expect(player.source.counters.traffic).toEqual(host.machine.counters.traffic);
 	expect(player.ended).toBe('closed: the node has stopped');
 });
 

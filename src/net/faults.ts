@@ -1,25 +1,10 @@
 // Counts errors of a transport by reason.
 
 /**
- * Reasons are the codes of the operating system and of Node (`EPERM`, `EMSGSIZE`, `ENETUNREACH`,
- * `ERR_SOCKET_BAD_PORT` …) and those of {@link FaultReason}. Their number does not grow with input from the network.
+ * Reasons are the codes of the operating system and of Node (`EPERM`, `EMSGSIZE`, `ERR_SOCKET_BAD_PORT` …), or our own
+ * (`SEND_QUEUE_FULL`, `ACCEPT_LIMIT` …). Their number does not grow with input from the network.
  */
 export type Faults = Record<string, number>;
-
-/** Reasons for which there is no system error. */
-export type FaultReason =
-	/** The system granted a smaller receive buffer than requested: bursts of packets may be lost. */
-	| 'RECEIVE_BUFFER'
-	/** A packet was dropped because too many are waiting to be sent. */
-	| 'SEND_QUEUE_FULL'
-	/** A packet was dropped because too many are waiting to be received. */
-	| 'RECEIVE_QUEUE_FULL'
-	/** The host of an address is not an IP literal. */
-	| 'NO_IP_LITERAL'
-	/** An incoming stream was rejected because too many are open. */
-	| 'ACCEPT_LIMIT'
-	/** A stream was opened with a number that is in use. */
-	| 'STREAM_IN_USE';
 
 export function countFault(faults: Faults, reason: string): void {
 	faults[reason] = (faults[reason] ?? 0) + 1;

@@ -91,14 +91,10 @@ export class Holder {
 	/** Changes the holders, and copies each slot to its new holders (rule 4 of docs/internals/registries.md). */
 	#changeHolders(change: () => void): void {
 		const { placement, table } = this;
-		const before = table.slots.map((slot) => ({ slot, ...placement.membersOf(slot) }));
+		const before = table.slots.map((slot) => ({ slot, holders: placement.holdersOf(slot) }));
 		change();
-		for (const { slot, holders, spares } of before) {
-			const after = placement.membersOf(slot);
-			// A spare that becomes a regular holder also counts as new, because members of version 0.4.0 send no copies to
-			// spares.
-			const movesUp = (holder: string): boolean => spares.includes(holder) && !after.spares.includes(holder);
-			const newHolders = after.holders.filter((holder) => !holders.includes(holder) || movesUp(holder));
+		for (const { slot, holders } of before) {
+			const newHolders = placement.holdersOf(slot).filter((holder) => !holders.includes(holder));
 			for (const holder of newHolders) this.#copiers.get(holder)?.copySlot(slot);
 		}
 	}

@@ -8,23 +8,13 @@ const HOLDERS = 2;
 /** A member has the role `holds` as soon as it opens the counters, and also `counts` once it has received its keys. */
 export type Role = 'holds' | 'counts';
 
-export interface SlotMembers {
-	/**
-	 * The holders in the order in which they are asked. While a new member is receiving the slot, this includes the
-	 * previous holders.
-	 */
-	readonly holders: readonly string[];
-	/** The holders that keep a third copy, in case the host of the other two fails. */
-	readonly spares: readonly string[];
-}
-
 export class Placement {
 	readonly #ring: SharedRing;
 	readonly #ipOf: (member: string) => string | undefined;
 	readonly #members = { holds: new Set<string>(), counts: new Set<string>() };
 	/** The IP address of each holder. */
 	#ips = new Map<string, string | undefined>();
-	readonly #bySlot = new Map<number, SlotMembers>();
+	readonly #bySlot = new Map<number, readonly string[]>();
 	#hasSeveralHosts = false;
 
 	constructor(ring: SharedRing, ipOf: (member: string) => string | undefined) {
@@ -36,20 +26,17 @@ export class Placement {
 		return this.#ips.has(member);
 	}
 
+	/**
+	 * The holders in the order in which they are asked. While a new member is receiving the slot, this includes the
+	 * previous holders.
+	 */
 	holdersOf(slot: number): readonly string[] {
-		return this.membersOf(slot).holders;
-	}
-
-	membersOf(slot: number): SlotMembers {
-		let members = this.#bySlot.get(slot);
-		if (members === undefined) {
-			const [counts, holds] = [this.#ownersOf('counts', slot), this.#ownersOf('holds', slot)];
-			const holders = [...new Set([...counts.pair, ...counts.spare, ...holds.pair, ...holds.spare])];
-			const spares = holders.filter((name) => !counts.pair.includes(name) && !holds.pair.includes(name));
-			members = { holders, spares };
-			this.#bySlot.set(slot, members);
+		let holders = this.#bySlot.get(slot);
+		if (holders === undefined) {
+			holders = [...new Set([...this.#ownersOf('counts', slot), ...this.#ownersOf('holds', slot)])];
+			this.#bySlot.set(slot, holders);
 		}
-		return members;
+		return holders;
 	}
 
 	setRole(role: Role, member: string, hasRole: boolean): void {
@@ -69,15 +56,15 @@ export class Placement {
 	}
 
 	/**
-	 * The two owners of the slot among the members with this role. If they share a host, the spare is the first member on
-	 * the ring that runs on another host (rule 7 of docs/internals/registries.md).
+	 * The two owners of the slot among the members with this role. If they share a host, a spare follows: the first
+	 * member on the ring that runs on another host (rule 7 of docs/internals/registries.md).
 	 */
-	#ownersOf(role: Role, slot: number): { readonly pair: string[]; readonly spare: string[] } {
+	#ownersOf(role: Role, slot: number): string[] {
 		const members = this.#members[role];
 		const pair = this.#ring.owners(slot, Math.min(HOLDERS, members.size), (name) => members.has(name));
 		const [ip, otherIp] = pair.map((name) => this.#ips.get(name));
 		const needsSpare = this.#hasSeveralHosts && pair.length === HOLDERS && ip === otherIp;
 		const isElsewhere = (name: string): boolean => members.has(name) && this.#ips.get(name) !== ip;
-		return { pair, spare: needsSpare ? this.#ring.owners(slot, 1, isElsewhere) : [] };
+		return needsSpare ? [...pair, ...this.#ring.owners(slot, 1, isElsewhere)] : pair;
 	}
 }

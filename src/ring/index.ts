@@ -1,6 +1,5 @@
 // ring: consistent hashing, which assigns keys to members.
 
-export { WEIGHT_TAG } from '../swim/index.ts';
 export { nearWeightStep, overloadedZone } from './advice.ts';
 export {
 	createHashRing,

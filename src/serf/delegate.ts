@@ -12,7 +12,6 @@ import {
 import type { Keyring } from '../wire/index.ts';
 import { AGE_MS_MAX, EventHistory } from './event-history.ts';
 import { SerfType } from './fields.ts';
-import { FirstReleaseDelegate } from './first-release.ts';
 import { Intents } from './intents.ts';
 import { decodeState, decodeUserEvent, encodeState, type SerfState, type UserEvent } from './messages.ts';
 import { SerfClocks, type SerfCounters, SerfNode } from './node.ts';
@@ -217,9 +216,4 @@ class NodeSerfDelegate implements SerfDelegate {
 /** Creates the delegate of one node. Name, tags and members come from the node to which it is attached. */
 export function createSerfDelegate(options: SerfOptions = {}): SerfDelegate {
 	return new NodeSerfDelegate(options);
-}
-
-/** Creates a delegate for journal replay that behaves like the release with the given extension version. */
-export function createReplayDelegate(extensionVersion: number): Delegate {
-	return extensionVersion === 1 ? new FirstReleaseDelegate() : createSerfDelegate();
 }

@@ -30,7 +30,7 @@ export interface SerfState {
 	readonly left: readonly string[];
 	/** Recent events. */
 	readonly events: readonly UserEvent[];
-	/** The age of each event in milliseconds. Our extension, which Serf agents and older nodes skip and do not send. */
+	/** The age of each event in milliseconds. Our extension, which Serf agents skip and do not send. */
 	readonly agesMs?: readonly number[];
 }
 

@@ -5,25 +5,17 @@ import type { Cluster, HostOptions } from './cluster.ts';
 import { pauseRegularly, regionsRule } from './conditions.ts';
 import { type Fault, hostName, type Return, SEED_HOSTS } from './history.ts';
 import type { SimHost } from './host.ts';
-import type { InputJournalSink } from './input-sink/sink.ts';
 import type { LinkRule } from './network.ts';
 import { CALM } from './network.ts';
 import type { Weather } from './weather.ts';
 
 type Stop = Extract<Fault, { type: 'crash' | 'leave' }>;
 
-/** A host whose first process instance is recorded to a journal. Recording does not affect the run. */
-export interface RecordedHost {
-	readonly host: string;
-	readonly sink: InputJournalSink;
-}
-
 interface FaultsOptions {
 	readonly weather: Weather;
 	readonly history: readonly Fault[];
 	readonly seed: number;
 	readonly durationMs: number;
-	readonly record: RecordedHost | undefined;
 }
 
 export class Faults {
@@ -36,15 +28,13 @@ export class Faults {
 	/** Leaves in progress, by command ID. */
 	readonly #leaving = new Map<number, SimHost>();
 	readonly #badLinks: (() => void)[] = [];
-	#recorded: RecordedHost | undefined;
 
-	constructor(cluster: Cluster, { seed, durationMs, weather, history, record }: FaultsOptions) {
+	constructor(cluster: Cluster, { seed, durationMs, weather, history }: FaultsOptions) {
 		this.#cluster = cluster;
 		this.#seed = seed;
 		this.#durationMs = durationMs;
 		this.#weather = weather;
 		this.#history = history;
-		this.#recorded = record;
 		cluster.observe({ settled: (_, id) => this.#left(id) });
 	}
 
@@ -142,13 +132,7 @@ export class Faults {
 	}
 
 	#add(name: string, address?: Address): SimHost {
-		const journal = this.#recorded?.host === name ? this.#recorded.sink : undefined;
-		if (journal) this.#recorded = undefined;
-		const host = this.#cluster.add(name, {
-			...this.#traits(name),
-			...(address && { address }),
-			...(journal && { journal }),
-		});
+		const host = this.#cluster.add(name, { ...this.#traits(name), ...(address && { address }) });
 		const { pauseMs = 0 } = this.#weather;
 		if (pauseMs >= 1) pauseRegularly(this.#cluster, host, pauseMs, this.#randomFor(`pauses ${name}`), this.#durationMs);
 		return host;

@@ -14,6 +14,7 @@ export class SimHost implements TimeQueueTask {
 	/** Position in the order of starts; a restart is a new host. */
 	readonly index: number;
 	readonly address: Address;
+	/** @internal */
 	readonly machine: Memberlist;
 	readonly startedAt: SimTime;
 	/** The speed of its clock relative to simulated time. */

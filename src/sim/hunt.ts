@@ -2,14 +2,7 @@
 
 import { Guarantees, type WeatherClass } from './checkers/index.ts';
 import { type Shrunk, shrink } from './shrink.ts';
-import {
-	DEFAULT_DURATION_MS,
-	drawRun,
-	type SimProgress,
-	type SimReport,
-	type SimulateOptions,
-	simulation,
-} from './simulate.ts';
+import { type SimProgress, type SimReport, type SimulateOptions, simulation } from './simulate.ts';
 
 const HOUR_MS = 3_600_000;
 
@@ -19,7 +12,7 @@ export interface HuntOptions extends Omit<SimulateOptions, 'seed' | 'onProgress'
 	readonly seed?: number;
 	/** Maximum number of runs. Unlimited by default. */
 	readonly runs?: number;
-	/** Return true to stop the search. Polled between runs, while shrinking, and by `hunt` once per simulated second. */
+	/** Return true to stop the search. Polled between runs and while shrinking. */
 	readonly isOver?: () => boolean;
 	/** Called after each run. */
 	readonly onRun?: (report: SimReport, soFar: HuntReport) => void;
@@ -55,17 +48,7 @@ export interface HuntReport {
 	readonly failures: Failure[];
 }
 
-/** Searches consecutive seeds for a run that violates an invariant. */
-export function hunt(options: HuntOptions = {}): HuntReport {
-	const steps = hunting(options);
-	for (let proceed: boolean | undefined; ; ) {
-		const { value, done } = steps.next(proceed);
-		if (done) return value;
-		proceed = !options.isOver?.();
-	}
-}
-
-/** Like {@link hunt}, but yields about once per simulated second. Call `next(false)` to stop. */
+/** Searches consecutive seeds for a violation. Yields about once per simulated second; call `next(false)` to stop. */
 export function* hunting(options: HuntOptions = {}): Generator<SimProgress, HuntReport, boolean | undefined> {
 	const { runs = Number.POSITIVE_INFINITY, isOver = () => false, mostFailures = 1, ...others } = options;
 	const { seed = 1, shrink: shrinks = true, onRun, ...rest } = others;
@@ -101,18 +84,4 @@ function count(total: HuntReport, report: SimReport, weatherClass: WeatherClass)
 	kind.hostHours += (report.weather.nodes * report.simulatedMs) / HOUR_MS;
 	kind.falseDeaths += report.falseDeaths;
 	kind.falseSuspicions += report.falseSuspicions;
-}
-
-/** Returns the command that reproduces a random run, which depends only on its seed and duration. */
-export function reproduction({
-	seed,
-	durationMs = DEFAULT_DURATION_MS,
-}: Pick<SimulateOptions, 'seed' | 'durationMs'>): string {
-	return `longbow-mesh sim --weather drawn --seed ${seed} --for ${durationMs}ms`;
-}
-
-/** Serializes a run's options and faults as one line of JSON, for use as a regression case. */
-export function caseLine(run: SimulateOptions): string {
-	const { observe: _observe, onProgress: _onProgress, record: _record, ...options } = run;
-	return JSON.stringify({ ...options, ...drawRun(options) });
 }

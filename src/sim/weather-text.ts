@@ -31,13 +31,12 @@ function linkParts(weather: Weather): string[] {
 	].filter((part) => part !== '');
 }
 
-function hostParts({ clockSkew, foreign, proxies = 0, messages = 0, pauseMs = 0 }: Weather): string[] {
+function hostParts({ clockSkew, foreign, proxies = 0, pauseMs = 0 }: Weather): string[] {
 	return [
 		pauseMs > 0 ? `regular pauses of ${fineDuration(pauseMs)}` : '',
 		clockSkew > 0 ? `clocks ±${roughPercent(clockSkew)}` : '',
 		foreign > 0 ? plural(foreign, 'plain memberlist node') : '',
 		proxies > 0 ? `${roughPercent(proxies)} of hosts behind a TCP proxy` : '',
-		messages > 0 ? `${Number(messages.toPrecision(2))} messages/s` : '',
 	].filter((part) => part !== '');
 }
 

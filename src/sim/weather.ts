@@ -53,7 +53,7 @@ export interface Weather {
 	readonly machineCrashes?: number;
 	/** Fraction of hosts, 0 to 1, behind a proxy that accepts connections even while the host is down. Default 0. */
 	readonly proxies?: number;
-	/** Application messages published per second in the whole cluster. Default 0. */
+	/** Has no effect. Stored scenario files contain it. */
 	readonly messages?: number;
 	/** Spreads the hosts over three regions with this additional round trip, plus up to 20 % jitter. Default 0. */
 	readonly regionRttMs?: number;
@@ -199,6 +199,7 @@ export function drawWeather(random: Random, maxNodes = 64): Weather {
 	const seldom = (low: number, high: number): number => (randomBelow(random, 6) === 0 ? whole(low, high) : 0);
 	return {
 		...weather,
+		// Without this draw, the values below would change for every seed.
 		messages: maybe(() => within(1, 20)),
 		regionRttMs: seldom(20, 300),
 		pauseMs: seldom(50, 500),

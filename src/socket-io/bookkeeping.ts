@@ -4,20 +4,15 @@ import { Buffer } from 'node:buffer';
 import { internalsOf, type Mesh } from '../mesh/index.ts';
 import { Type } from './messages.ts';
 
-const TYPES: readonly number[] = [Type.greeting, Type.heartbeat, Type.close, Type.roster];
 /** The JSON of a payload follows the uid and begins with the type, so a large event need not be parsed twice. */
 const TYPE = /\w \{"type":(\d+),/;
 const HEAD_BYTES = 48;
 
-/**
- * Exempts server lookups, which are the only requests on `hubTopic`, and the other internal messages of the adapters.
- * `hubTopic` is also the prefix of each namespace's topic.
- */
+/** Exempts server lookups, which are the only requests on `hubTopic`, rosters and omission reports. */
 export function exemptBookkeeping(mesh: Mesh, hubTopic: string, roomsTopic: string): void {
 	internalsOf(mesh).topics.traces.exempt((topic, bytes) => {
 		if (topic === roomsTopic) return true;
-		if (bytes === undefined) return topic === hubTopic;
-		return topic.startsWith(hubTopic) && TYPES.includes(typeOf(bytes));
+		return topic === hubTopic && (bytes === undefined || typeOf(bytes) === Type.roster);
 	});
 }
 

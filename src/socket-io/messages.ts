@@ -1,10 +1,8 @@
-// The messages between adapters. Types up to 13 are those of Socket.IO's cluster adapter, which 0.2.0 uses.
+// The messages between adapters. Types up to 12 have the numbers of Socket.IO's cluster adapter.
 
 import type { BroadcastFlags, Room } from 'socket.io-adapter';
 
 export const Type = {
-	greeting: 1,
-	heartbeat: 2,
 	broadcast: 3,
 	join: 4,
 	leave: 5,
@@ -15,7 +13,6 @@ export const Type = {
 	serverAck: 10,
 	clientCount: 11,
 	clientAck: 12,
-	close: 13,
 	/** The adapters of a member that will respond to a request. */
 	roster: 100,
 	/** Replaces a response that cannot be sent. */
@@ -59,9 +56,6 @@ export type Response =
 	| Of<'roster', { readonly uids: readonly string[] }>
 	| Of<'failure', { readonly reason: string }>;
 
-/** Announces an adapter to 0.2.0, or its end. */
-export type Signal = { readonly type: (typeof Type)['greeting' | 'heartbeat' | 'close']; readonly data?: undefined };
-
 /** An adapter, and the name of its namespace. */
 export interface Sender {
 	readonly uid: string;
@@ -69,8 +63,7 @@ export interface Sender {
 }
 
 /** An operation with a `requestId` expects responses, which repeat it. */
-export type Received<Body = Operation | Response | Signal> = Sender &
-	Body & { readonly data?: { readonly requestId?: string } };
+export type Received<Body = Operation | Response> = Sender & Body & { readonly data?: { readonly requestId?: string } };
 
 const RESPONSES: readonly number[] = [
 	Type.sockets,

@@ -8,19 +8,19 @@
 import { Buffer } from 'node:buffer';
 import { isAnyArrayBuffer } from 'node:util/types';
 import { DATA_BYTES_MAX, errorText, type Message, sharedBytesOf } from '../mesh/index.ts';
-import { type Operation, type Received, type Response, type Sender, type Signal, Type } from './messages.ts';
+import { type Operation, type Received, type Response, type Sender, Type } from './messages.ts';
 
 /** Ends the check of a value with cycles. */
 const PLAIN_DEPTH_MAX = 16;
 
 /** @throws if JSON cannot represent the data, or the result exceeds the size of a message. */
-export function encodePayload(sender: Sender, body: Operation | Response | Signal, requestId?: string): Uint8Array {
+export function encodePayload(sender: Sender, body: Operation | Response, requestId?: string): Uint8Array {
 	const { uid, nsp } = sender;
 	const data = requestId === undefined ? body.data : { ...body.data, requestId };
 	try {
 		return encode({ type: body.type, data, uid, nsp });
 	} catch (error) {
-		if (!(data && 'frames' in data && data.frames)) throw error;
+		if (!('frames' in data && data.frames)) throw error;
 		// The JSON is only a fallback for servers with another parser.
 		return encode({ type: body.type, data: { ...data, packet: undefined }, uid, nsp });
 	}

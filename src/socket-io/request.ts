@@ -43,21 +43,21 @@ export class Request {
 	}
 
 	/** These adapters of the member will respond. */
-	expect(member: string, uids: readonly string[]): void {
+	#expect(member: string, uids: readonly string[]): void {
 		if (!this.#members.delete(member)) return;
 		for (const uid of uids) if (!this.#responders.has(uid)) this.#adapters.set(uid, member);
 		this.#advance();
 	}
 
-	/** Stops waiting for a member, or for one of its adapters. */
-	forget(member: string, only?: string): void {
-		if (only === undefined) this.#members.delete(member);
-		for (const [uid, each] of this.#adapters) if (each === member && uid === (only ?? uid)) this.#adapters.delete(uid);
+	/** Stops waiting for a member. */
+	forget(member: string): void {
+		this.#members.delete(member);
+		for (const [uid, each] of this.#adapters) if (each === member) this.#adapters.delete(uid);
 		this.#advance();
 	}
 
 	receive(from: string, response: Received<Response>): void {
-		if (response.type === Type.roster) this.expect(from, response.data.uids);
+		if (response.type === Type.roster) this.#expect(from, response.data.uids);
 		else if (response.type === Type.failure) this.end(new Error(`${from} cannot respond: ${response.data.reason}`));
 		else if (response.type === Type.clientAck ? this.#responders.has(response.uid) : this.#state === 'servers') {
 			this.#responders.add(response.uid);

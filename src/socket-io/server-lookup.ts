@@ -41,7 +41,7 @@ export class ServerLookup {
 		this.#greetings.set(name, greeting);
 		const isCurrent = (): boolean => this.#greetings.get(name) === greeting && !scope.isClosed;
 		for (let delayMs = RETRY_MS; isCurrent(); delayMs = Math.min(2 * delayMs, RETRY_MS_MAX)) {
-			const reply = await (this.#members.get(name) === true ? this.ask(name) : this.isServer(name));
+			const reply = await (this.#members.get(name) === true ? this.#ask(name) : this.isServer(name));
 			if (reply === undefined) await scope.sleep(delayMs);
 			else if (isCurrent()) this.#greetings.delete(name);
 		}
@@ -51,7 +51,7 @@ export class ServerLookup {
 	isServer(name: string): boolean | Promise<boolean | undefined> {
 		const known = this.#members.get(name);
 		if (known !== undefined) return known;
-		const asking = this.ask(name).then((isServer) => {
+		const asking = this.#ask(name).then((isServer) => {
 			if (this.#members.get(name) !== asking) return isServer;
 			if (isServer === undefined) this.#members.delete(name);
 			else this.#members.set(name, isServer);
@@ -62,8 +62,7 @@ export class ServerLookup {
 		return asking;
 	}
 
-	/** The reply follows everything that the member has sent in response to earlier messages. */
-	ask(name: string): Promise<boolean | undefined> {
+	#ask(name: string): Promise<boolean | undefined> {
 		return this.#mesh.request(name, this.#topic).then(
 			// The application may have a handler for all topics.
 			(reply) => reply.text() === REPLY,

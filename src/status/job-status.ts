@@ -96,15 +96,15 @@ export interface ScheduleStatus extends DueTimeCounts {
 	readonly nextDueAt: string | null;
 	/** The latest due time whose run has caused the warning `MESH_SCHEDULE_LOST` on any member. Absent if there is none. */
 	readonly lostDueAt?: string;
-	/** The outcome of the latest due time that has one; `null` if there is none. Absent in the status of 0.3.0. */
+	/** The outcome of the latest due time that has one; `null` if there is none. */
 	readonly lastOutcome?: DueTimeOutcome | null;
-	/** The latest five due times, whichever member has handled them; the newest first. Absent in the status of 0.3.0. */
+	/** The latest five due times, whichever member has handled them; the newest first. */
 	readonly runs?: readonly RunStatus[];
 }
 
 /**
  * How a due time has ended. `failed`: the run has thrown. `aborted`: its signal aborted before it returned. `skipped`: it
- * exceeded `lateMs`. `unknown`: its runner has died, or is an earlier release.
+ * exceeded `lateMs`. `unknown`: its runner has died.
  */
 export type DueTimeOutcome = 'completed' | 'failed' | 'aborted' | 'skipped' | 'unknown';
 

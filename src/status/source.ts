@@ -7,9 +7,9 @@ import type {
 	Counters,
 	Instant,
 	Member,
-	Memberlist,
 	MeshEvent,
 	RejectedSource,
+	Sizes,
 	ViewDigest,
 } from '../swim/index.ts';
 import type { EventLogView } from './event-log.ts';
@@ -65,7 +65,7 @@ export interface StatusSource {
 	/** The counters of `longbow-mesh/rate-limit`; undefined if the node has none. */
 	readonly rateLimits?: readonly RateLimitStatus[] | undefined;
 	/** Sizes of the tables that network input can fill. */
-	readonly sizes: Memberlist['sizes'];
+	readonly sizes: Sizes;
 	/** Hosts with the most rejected input, highest first. */
 	refusedSources(max: number): readonly RejectedSource[];
 	/** Age in milliseconds of the oldest member update that is still being gossiped; 0 = none. */

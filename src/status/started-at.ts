@@ -27,7 +27,7 @@ export class FirstSightings {
 	/** The latest time at which the member can have started, in milliseconds since 1970. */
 	startedAtMs(member: Member): number {
 		// Without a process id, a restart shows only in the incarnation.
-		const first = supports(member, 'processIds') ? this.#sightings.get(member.name) : undefined;
+		const first = supports(member, 'rules') ? this.#sightings.get(member.name) : undefined;
 		return first ? Math.min(startedAtMs(first.incarnation), this.#wallMs(first.at)) : startedAtMs(member.incarnation);
 	}
 }

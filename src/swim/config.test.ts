@@ -1,9 +1,8 @@
 // Tests configuration defaults and validation errors.
 import { describe, expect, it } from 'vitest';
-import { DEFAULTS, resolveConfig, type VersionedConfig, VSN_PRESETS } from './config.ts';
-import { RULES_VERSION } from './versions.ts';
+import { type Config, DEFAULTS, resolveConfig, VSN_PRESETS } from './config.ts';
 
-const RANGES: readonly (readonly [keyof VersionedConfig, number, number])[] = [
+const RANGES: readonly (readonly [keyof Config, number, number])[] = [
 	['protocolPeriodMs', 10, 60_000],
 	['ackTimeoutMs', 1, 30_000],
 	['indirectProbes', 0, 16],
@@ -11,7 +10,6 @@ const RANGES: readonly (readonly [keyof VersionedConfig, number, number])[] = [
 	['suspicionMaxTimeoutMult', 1, 100],
 	['awarenessMax', 1, 64],
 	['beaconIntervalMs', 0, 86_400_000],
-	['extensionVersion', 1, RULES_VERSION],
 	['gossipIntervalMs', 10, 60_000],
 	['gossipNodes', 0, 64],
 	['retransmitMult', 1, 64],
@@ -27,7 +25,7 @@ const RANGES: readonly (readonly [keyof VersionedConfig, number, number])[] = [
 ];
 
 /** A configuration in which only the option under test can be wrong. */
-function withOption(name: keyof VersionedConfig, value: unknown): VersionedConfig {
+function withOption(name: keyof Config, value: unknown): Config {
 	const base = { name: 'a', protocolPeriodMs: 60_000, ackTimeoutMs: 1 };
 	return resolveConfig({ ...base, [name]: value } as Parameters<typeof resolveConfig>[0]);
 }

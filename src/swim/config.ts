@@ -3,7 +3,6 @@
 import { utf8 } from './bytes.ts';
 import { excerpt, quote } from './excerpt.ts';
 import { Admission } from './state/admission.ts';
-import { RULES_VERSION } from './versions.ts';
 
 /** The protocol settings of a node. All durations are in milliseconds. */
 export interface Config {
@@ -105,12 +104,6 @@ export interface Config {
 	readonly limits: Limits;
 }
 
-/** A configuration with the version of the protocol extensions. */
-export interface VersionedConfig extends Config {
-	/** The version of the extensions that the tag `lb` announces. A lower one makes members treat the node as older. */
-	readonly extensionVersion: number;
-}
-
 /** Limits of all tables that input from the network can fill. */
 export interface Limits {
 	/** Known members, dead ones included: 16,384. */
@@ -145,7 +138,7 @@ export const VSN_PRESETS = {
 } as const;
 
 /** The default configuration. */
-export const DEFAULTS: Omit<VersionedConfig, 'name'> = {
+export const DEFAULTS: Omit<Config, 'name'> = {
 	tags: {},
 	protocolPeriodMs: 200,
 	ackTimeoutMs: 100,
@@ -163,7 +156,6 @@ export const DEFAULTS: Omit<VersionedConfig, 'name'> = {
 	streams: true,
 	beaconIntervalMs: 0,
 	extensions: true,
-	extensionVersion: RULES_VERSION,
 	pushPullIntervalMs: 30_000,
 	streamTimeoutMs: 10_000,
 	reconnectIntervalMs: 5_000,
@@ -194,8 +186,8 @@ const DAY_MS = 86_400_000;
 
 /** The settings that are numbers. */
 type NumberName = {
-	[Name in keyof VersionedConfig]: Extract<VersionedConfig[Name], number> extends never ? never : Name;
-}[keyof VersionedConfig];
+	[Name in keyof Config]: Extract<Config[Name], number> extends never ? never : Name;
+}[keyof Config];
 
 /** The valid range of each numeric setting. */
 export const RANGES: { readonly [Name in NumberName]: readonly [low: number, high: number] } = {
@@ -213,7 +205,6 @@ export const RANGES: { readonly [Name in NumberName]: readonly [low: number, hig
 	// A state transfer request has 1,035 bytes plus encryption and label (X3: state transfer).
 	packetBytes: [1_100, 65_000],
 	beaconIntervalMs: [0, DAY_MS],
-	extensionVersion: [1, RULES_VERSION],
 	pushPullIntervalMs: [100, DAY_MS],
 	streamTimeoutMs: [10, 600_000],
 	reconnectIntervalMs: [10, DAY_MS],
@@ -238,9 +229,9 @@ export function fittedPeriodMs(
  * Fills in defaults and checks ranges.
  * @throws {RangeError} naming the option, its value and what is allowed.
  */
-export function resolveConfig(options: Partial<VersionedConfig> & { readonly name: string }): VersionedConfig {
+export function resolveConfig(options: Partial<Config> & { readonly name: string }): Config {
 	const given = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
-	const config: VersionedConfig = {
+	const config: Config = {
 		// `name` must come first: an object literal that starts with a spread gets a slower representation in V8, and
 		// every packet reads a dozen settings.
 		name: options.name,

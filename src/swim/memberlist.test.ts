@@ -7,7 +7,6 @@ import { utf8 } from './bytes.ts';
 import { resolveConfig } from './config.ts';
 import type { Delegate, DelegateHost } from './delegate.ts';
 import { Memberlist } from './memberlist.ts';
-import { MessageKind } from './message-io.ts';
 import { seededRandom } from './random.ts';
 import { addressOf, IdentityPool } from './state/identity.ts';
 
@@ -27,12 +26,6 @@ it('rejects packets that a label leaves too short for a ping', () => {
 
 it('rejects a start with an invalid wall-clock time', () => {
 	expect(() => create().step(0, { ...START, wallMs: Number.NaN })).toThrow('wallMs: NaN is not a time');
-});
-
-it('reports the result of a direct message before the start', () => {
-	const node = create();
-	node.step(0, { type: 'tell', id: 7, kind: MessageKind.published, body: utf8('early') });
-	expect(node.messages).toEqual([{ type: 'refused', id: 7, code: 'stopped' }]);
 });
 
 it.each(['broadcast', 'send'] as const)('drops and counts a %s that exceeds a packet', (type) => {

@@ -14,14 +14,13 @@ import {
 	type StreamHandler,
 } from '../swim/index.ts';
 import type { Keyring } from './keyring.ts';
-import { labelBytes, labelHeader } from './label.ts';
+import { labelBytes } from './label.ts';
 import { WIRE_LIMITS, type WireLimits } from './limits.ts';
 import { writeLossReport } from './loss-report.ts';
 import { writeAccusation, writeAlive } from './message-writer.ts';
 import { MsgpackWriter } from './msgpack-writer.ts';
 import { OWN_USER_MESSAGE, writeBeacon, writeDirectAck, writeDirectMessage } from './own-messages.ts';
 import { PacketReader } from './packet-reader.ts';
-import type { PacketTap } from './packet-tap.ts';
 import { SlabPacketWriter } from './packet-writer.ts';
 import { createStreamDecoder } from './stream-decoder.ts';
 import type { StreamOptions, StreamRole } from './stream-options.ts';
@@ -49,24 +48,6 @@ export interface CodecOptions {
 	/** Compress streams, and packets that become shorter (default false). Compressed input is always accepted. */
 	readonly compress?: boolean | undefined;
 	readonly limits?: Partial<WireLimits> | undefined;
-	/** Receives decrypted packets. */
-	readonly tap?: PacketTap | undefined;
-	/**
-	 * Adds this many bytes to each packet, as label and encryption would.
-	 * @deprecated Only the replay of journal formats 1 and 2 needed it.
-	 */
-	readonly reservedBytes?: number | undefined;
-}
-
-/** A codec that can also decode packets that have been decrypted before. */
-export interface MemberlistCodec extends Codec {
-	/** Bytes that label and encryption add to each packet. */
-	readonly sealBytes: number;
-	/**
-	 * Decodes the content of a packet that has been decrypted; `packetBytes` is its original length. Never throws.
-	 * @deprecated Only the replay of journal formats 1 and 2 needed it.
-	 */
-	readClear(clear: Uint8Array, packetBytes: number, handler: PacketHandler): void;
 }
 
 /**
@@ -74,7 +55,7 @@ export interface MemberlistCodec extends Codec {
  * may share one codec among nodes with the same options.
  * @throws {RangeError} on a label of more than 255 bytes.
  */
-export function createCodec(options: CodecOptions): MemberlistCodec {
+export function createCodec(options: CodecOptions): Codec {
 	return new LayeredCodec(options);
 }
 
@@ -86,40 +67,32 @@ export function createLenientCodec(options: CodecOptions, onOmittedPayload: (err
 // Encoded alive messages. Each is encoded once, however often and by however many nodes of the process it is sent.
 const encodedAlives = new WeakMap<Identity, { readonly incarnation: number; readonly bytes: Uint8Array }>();
 
-class LayeredCodec implements MemberlistCodec {
+class LayeredCodec implements Codec {
 	readonly packetRoom: number;
-	readonly sealBytes: number;
 	readonly #reader: PacketReader;
 	readonly #writer: SlabPacketWriter;
 	readonly #scratch: MsgpackWriter = new MsgpackWriter();
 	readonly #streamOptions: StreamOptions;
 
 	constructor(options: CodecOptions, onOmittedPayload?: (error: RangeError) => void) {
-		const { keyring, tap, verifyIncoming = true, verifyOutgoing = true, compress = false } = options;
+		const { keyring, verifyIncoming = true, verifyOutgoing = true, compress = false } = options;
 		const sealing = verifyOutgoing ? keyring : undefined;
 		const label = labelBytes(options.label);
 		const limits: WireLimits = { ...WIRE_LIMITS, ...options.limits };
-		this.#reader = new PacketReader({ label, keyring, verifyIncoming, limits, tap });
+		this.#reader = new PacketReader({ label, keyring, verifyIncoming, limits });
 		this.#writer = new SlabPacketWriter({
 			packetBytes: options.packetBytes,
 			label,
 			keyring: sealing,
 			compress,
-			tap,
-			reservedBytes: options.reservedBytes,
 			onOmittedPayload,
 		});
-		this.sealBytes = labelHeader(label).length + (sealing?.overheadBytes ?? 0);
 		this.packetRoom = this.#writer.room;
 		this.#streamOptions = { label: options.label, keyring, verifyIncoming, verifyOutgoing, compress, limits };
 	}
 
 	readPacket(bytes: Uint8Array, handler: PacketHandler): void {
 		this.#reader.read(bytes, handler);
-	}
-
-	readClear(clear: Uint8Array, packetBytes: number, handler: PacketHandler): void {
-		this.#reader.readClear(clear, packetBytes, handler);
 	}
 
 	packet(): PacketWriter {

@@ -25,7 +25,7 @@ interface Key {
 
 /** Information about a key that is safe to show. */
 export interface KeyInfo {
-	/** See {@link keyId}. */
+	/** The first four hex digits of the key's SHA-256 hash. */
 	readonly id: string;
 	/** 128, 192 or 256. */
 	readonly bits: number;

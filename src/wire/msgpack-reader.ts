@@ -122,17 +122,6 @@ export class MsgpackReader {
 		throw unexpected('a bool', tag);
 	}
 
-	/** Reads a float as a 64-bit number. @throws {WireError} for any other type. */
-	float64(): number {
-		const tag = this.byte();
-		if (tag === 0xc0) return 0;
-		if (tag !== 0xcb && tag !== 0xca) throw unexpected('a float', tag);
-		const size = tag === 0xcb ? 8 : 4;
-		const at = this.#take(size);
-		const view = new DataView(this.bytes.buffer, this.bytes.byteOffset + at, size);
-		return size === 8 ? view.getFloat64(0) : view.getFloat32(0);
-	}
-
 	/** Reads a string or byte string: sets `into` to its range in the bytes being read. */
 	range(into: ByteRange): void {
 		// Fast path for the common case of strings under 32 bytes; small enough for V8 to inline.

@@ -86,14 +86,6 @@ export class MsgpackWriter {
 		}
 	}
 
-	/** Writes a 64-bit float. */
-	float64(value: number): void {
-		this.reserve(9);
-		this.byte(0xcb);
-		new DataView(this.bytes.buffer, this.bytes.byteOffset).setFloat64(this.at, value);
-		this.at += 8;
-	}
-
 	/** Writes bytes without a header, such as a field name made by {@link fieldNames}. */
 	raw(value: Uint8Array, start = 0, end: number = value.length): void {
 		const length = end - start;

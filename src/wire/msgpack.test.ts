@@ -79,7 +79,7 @@ describe('MsgpackReader', () => {
 		expect(Buffer.from(reader(text).view()).toString()).toBe(value);
 	});
 
-	it('reads bools, also as integers, and floats of both sizes', () => {
+	it('reads bools, also as integers', () => {
 		expect(['c2', 'c3', '00', '01', 'c0'].map((text) => reader(text).bool())).toEqual([
 			false,
 			true,
@@ -88,9 +88,6 @@ describe('MsgpackReader', () => {
 			false,
 		]);
 		expect(codeOf(() => reader('02').bool())).toBe('bad-field');
-		expect(reader('cb3ff8000000000000').float64()).toBe(1.5);
-		expect(reader('ca3fc00000').float64()).toBe(1.5);
-		expect(reader('c0').float64()).toBe(0);
 	});
 
 	it('reads map and array headers of all sizes', () => {
@@ -175,11 +172,10 @@ describe('MsgpackWriter', () => {
 		expect(written((w) => w.str(hex('00616200'), 1, 3))).toBe('a26162');
 	});
 
-	it('writes headers, bools, nil and floats', () => {
+	it('writes headers, bools and nil', () => {
 		expect([15, 16, 65536].map((n) => written((w) => w.mapHeader(n)))).toEqual(['8f', 'de0010', 'df00010000']);
 		expect([15, 16, 65536].map((n) => written((w) => w.arrayHeader(n)))).toEqual(['9f', 'dc0010', 'dd00010000']);
 		expect(written((w) => w.bool(true)) + written((w) => w.bool(false)) + written((w) => w.nil())).toBe('c3c2c0');
-		expect(written((w) => w.float64(1.5))).toBe('cb3ff8000000000000');
 	});
 
 	it('keeps what was written before the buffer grew', () => {

@@ -162,12 +162,6 @@ describe('label and encryption', () => {
 		return packet.finish({ crc: true });
 	};
 
-	it('reads the content of a packet that has been decrypted before', () => {
-		const record = new RecordedPacket();
-		closed.readClear(NACK, NACK.length + closed.sealBytes, record);
-		expect(only(record)).toEqual({ SeqNo: 5 });
-	});
-
 	it('keeps differently labelled clusters apart', () => {
 		const other = createCodec({ packetBytes: 1_400, label: 'bluf' });
 		expect(only(read(nack(labelled), labelled))).toEqual({ SeqNo: 5 });

@@ -35,7 +35,6 @@ import {
 	SYNC_PAGE,
 	SYNC_REQUEST,
 } from './own-messages.ts';
-import type { PacketTap } from './packet-tap.ts';
 
 /**
  * After this many rejected parts the rest of a packet is ignored, because a rejection costs more than decoding a
@@ -51,7 +50,6 @@ export interface PacketReaderOptions {
 	/** If false, a packet that cannot be decrypted is read as plain text, for a migration to encryption. */
 	readonly verifyIncoming: boolean;
 	readonly limits: WireLimits;
-	readonly tap?: PacketTap | undefined;
 }
 
 /** Reuses its message objects and buffers for every packet. A handler must not call `read`. */
@@ -76,7 +74,7 @@ export class PacketReader {
 
 	/** Never throws because of invalid bytes. Errors of the handler are not caught. */
 	read(packet: Uint8Array, handler: PacketHandler): void {
-		const { label, keyring, tap } = this.#options;
+		const { label, keyring } = this.#options;
 		let bytes = packet;
 		let start = 0;
 		// Fast path without label and encryption: there is nothing to remove, and nothing can throw.
@@ -90,18 +88,11 @@ export class PacketReader {
 			} catch (caught) {
 				// The original Longbow uses no label or key. Naming it is more useful than a label or decryption error.
 				const error = isOriginalLongbow(packet) ? new WireError('original-longbow', ORIGINAL_LONGBOW) : caught;
-				if (error instanceof WireError) tap?.refused(error.code, error.message);
 				reject(handler, error);
 				return;
 			}
 		}
-		tap?.opened(bytes.subarray(start));
 		this.#readClear(bytes, start, packet.length, handler);
-	}
-
-	/** Reads the content of a decrypted packet whose original length was `packetBytes`. */
-	readClear(clear: Uint8Array, packetBytes: number, handler: PacketHandler): void {
-		this.#readClear(clear, 0, packetBytes, handler);
 	}
 
 	#readClear(bytes: Uint8Array, from: number, packetBytes: number, handler: PacketHandler): void {
@@ -280,7 +271,6 @@ export class PacketReader {
 	#user(bytes: Uint8Array, start: number, end: number, handler: PacketHandler): void {
 		if (start >= end || bytes[start] !== OWN_USER_MESSAGE) {
 			this.#userBody.set(bytes, start, end);
-			this.#options.tap?.user?.(this.#userBody);
 			handler.user(this.#userBody);
 			return;
 		}

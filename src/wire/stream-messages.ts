@@ -5,7 +5,7 @@ import type { ByteSource, Reading } from './byte-source.ts';
 import { ACK, ERROR, PING, PUSH_PULL_HEADER, PUSH_PULL_NODE, USER_HEADER } from './fields.ts';
 import type { WireLimits } from './limits.ts';
 import { MsgpackReader } from './msgpack-reader.ts';
-import { DIRECT_ACK, DIRECT_MESSAGE, OWN_USER_MESSAGE, readDirectAck, readDirectMessage } from './own-messages.ts';
+import { DIRECT_MESSAGE, OWN_USER_MESSAGE, readDirectMessage } from './own-messages.ts';
 
 const SLAB_BYTES = 8 * 1024;
 /** Memory of a push/pull entry in addition to its bytes: the object and the views in its fields. */
@@ -80,7 +80,6 @@ function* readUser(source: ByteSource, limits: WireLimits, handler: StreamHandle
 	if (length === 0) return;
 	const own = body[0] === OWN_USER_MESSAGE ? body[1] : undefined;
 	if (own === DIRECT_MESSAGE) handler.directMessage?.(readDirectMessage(body, 2, length));
-	else if (own === DIRECT_ACK) handler.directAck?.(readDirectAck(body, 2, length));
 	else handler.streamUser(body);
 }
 

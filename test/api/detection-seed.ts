@@ -2,7 +2,6 @@
 // Odd seeds meet the conditions for a shared probe order. In even seeds, clocks, periods and versions differ.
 
 import type { NodeOptions } from '../../src/testing/index.ts';
-import { RELEASE_0_6_0 } from '../released/releases.ts';
 import { releasedStartNode, rollBack } from './released-node.ts';
 import { recover } from './run-seed.ts';
 import { runWorld } from './run-world.ts';
@@ -23,7 +22,7 @@ const WRONG_CLOCKS_MS = [0, 200, -5_000, 3 * HOUR_MS, -7 * HOUR_MS, -Date.UTC(20
 /** Rejects with `[invariant] …` if one is broken. `onTrace` receives the trace in either case. */
 export async function runDetectionSeed(seed: number, onTrace?: (trace: readonly string[]) => void): Promise<void> {
 	const isUniform = seed % 2 === 1;
-	const startReleased = isUniform ? undefined : await releasedStartNode(RELEASE_0_6_0);
+	const startReleased = isUniform ? undefined : await releasedStartNode();
 	await runWorld({ seed, needs: { needsChannels: true }, onTrace }, async (world) => {
 		const size = world.largeSize ?? (seed % LARGE_EVERY === LARGE_EVERY - 1 ? LARGE_SIZE : world.pick(SIZES));
 		const add = (): Promise<Instance> =>

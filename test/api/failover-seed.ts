@@ -1,7 +1,6 @@
 // Runs one seed of the search for `requestByKey`: two healthy members send requests while the other members change or fail.
 
 import type { Group, MeshError } from '../../src/mesh/index.ts';
-import { RELEASES_WITH_CHANNELS } from '../released/releases.ts';
 import { ENDS, type Fault, type Faults, HOST_FAULTS, namesOf, restart, suspension } from './faults.ts';
 import { releasedStartNode, rollBack } from './released-node.ts';
 import { recover } from './run-seed.ts';
@@ -41,13 +40,12 @@ const FAILURES: Faults = {
 const CHANGES: Faults = {
 	scaleUp: (world) => world.add(),
 	newTags: (_, { mesh }) => mesh.setTags({ service: 'other' }),
-	newWeight: (world, { mesh }) => mesh.setWeight?.(world.pick([0, 3])),
+	newWeight: (world, { mesh }) => mesh.setWeight(world.pick([0, 3])),
 };
 
-/** Rejects with `[invariant] …` if one is broken. Even seeds have owners of a release, and so need the git history. */
+/** Rejects with `[invariant] …` if one is broken. Even seeds have owners of the release, and so need the git history. */
 export async function runFailoverSeed(seed: number, onTrace?: (trace: readonly string[]) => void): Promise<void> {
-	const release = seed % 2 === 0 ? RELEASES_WITH_CHANNELS[(seed / 2) % RELEASES_WITH_CHANNELS.length] : undefined;
-	const released = release && (await releasedStartNode(release));
+	const released = seed % 2 === 0 ? await releasedStartNode() : undefined;
 	await runWorld({ seed, needs: { needsChannels: true }, onTrace }, async (world) => {
 		const service = new Service(world);
 		world.areas.push(service);

@@ -22,7 +22,7 @@ export async function reportLoad(world: NodeWorld, { id, mesh, process }: Instan
 		await process.sleep(meanMs / 2 + randomBelow(random, meanMs));
 		if (!process.isListening) return;
 		await mesh.setTags({ ...mesh.self.tags, cpu: `${randomBelow(random, 100)}` }).catch((error) => {
-			// Released nodes reject the call while they leave.
+			// A node rejects the call while it leaves.
 			if (error.code !== 'MESH_STOPPED') throw error;
 		});
 	}

@@ -1,6 +1,7 @@
 // One run of `longbow-mesh sim --hunt`: the membership protocol alone, with a random fault profile.
 
-import { reproduction, simulate } from '../../src/sim/index.ts';
+import { simulate } from '../../src/sim/index.ts';
+import { reproduction } from '../support/hunt.ts';
 
 const DURATION_MS = 30_000;
 

@@ -24,9 +24,8 @@ testMutants({ file: 'rate-limit-seed.ts', run: runRateLimitSeed, seeds: 100 }, [
 	['2: two members hold each key', INVARIANT, 2, ['const HOLDERS = 2;', 'const HOLDERS = 1;']],
 	['4: keys are copied after a change', INVARIANT, 0, ['this.#copiers.get(holder)?.copySlot(slot);', ';']],
 	['5: the second holder is asked', INVARIANT, 3, ['#choose(holders, call)', '#choose(holders.slice(0, 1), call)']],
-	['5: suspects are asked last', INVARIANT, LOST_HOST, ['name === holders[0] ||', 'true ||']],
 	['6: waits follow the recent delays', INVARIANT, 2, ['const WAIT_PER_DELAY = 8;', 'const WAIT_PER_DELAY = 0;']],
-	['7: a second host has a copy', INVARIANT, 25, ['spare: needsSpare ?', 'spare: false ?']],
+	['7: a second host has a copy', INVARIANT, 25, ['return needsSpare ?', 'return false ?']],
 ]);
 
 if (IS_SLOW_SUITE) {

@@ -1,4 +1,4 @@
-// Loads the node of a release from the git history, so that it can run in a simulated process.
+// Loads the node of the previous release from the git history, so that it can run in a simulated process.
 
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -7,20 +7,20 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { startNode } from '../../src/mesh/index.ts';
-import type { Release } from '../released/releases.ts';
+import { RELEASE_COMMIT } from '../released/release.ts';
 import type { Instance, NodeWorld } from './world.ts';
 
 const loaded = new Map<string, Promise<unknown>>();
 
-/** Releases before 0.2.0 have no `Runtime`. @throws if the clone lacks the commit: run `git fetch --unshallow`. */
-export async function releasedStartNode(release: Release): Promise<typeof startNode> {
-	return (await releasedModules<{ startNode: typeof startNode }>(release, ['mesh/create-mesh.ts'])).startNode;
+/** @throws if the clone lacks the commit: run `git fetch --unshallow`. */
+export async function releasedStartNode(): Promise<typeof startNode> {
+	return (await releasedModules<{ startNode: typeof startNode }>(['mesh/create-mesh.ts'])).startNode;
 }
 
 /** The exports of these files in the `src` of the release, from one bundle. */
-export function releasedModules<Exports>({ commit }: Release, files: readonly string[]): Promise<Exports> {
-	const key = `${commit} ${files}`;
-	const exports = loaded.get(key) ?? load(commit, files);
+export function releasedModules<Exports>(files: readonly string[]): Promise<Exports> {
+	const key = files.join();
+	const exports = loaded.get(key) ?? load(files);
 	loaded.set(key, exports);
 	return exports as Promise<Exports>;
 }
@@ -37,12 +37,20 @@ export async function rollBack(world: NodeWorld, instance: Instance, start: type
 	world.instances.push({ ...instance, id: `${id} (released)`, mesh: older, isLeaving: false });
 }
 
-async function load(commit: string, files: readonly string[]): Promise<unknown> {
+async function load(files: readonly string[]): Promise<unknown> {
 	const directory = mkdtempSync(join(tmpdir(), 'longbow-released-'));
 	try {
 		const [archive, outfile] = [join(directory, 'src.tar'), join(directory, 'node.mjs')];
 		// On CI, another user owns the checkout.
-		execFileSync('git', ['-c', `safe.directory=${process.cwd()}`, 'archive', '--output', archive, commit, 'src']);
+		execFileSync('git', [
+			'-c',
+			`safe.directory=${process.cwd()}`,
+			'archive',
+			'--output',
+			archive,
+			RELEASE_COMMIT,
+			'src',
+		]);
 		execFileSync('tar', ['-xf', archive, '-C', directory]);
 		// Not imported, because the mutants bundle this file, and esbuild cannot be bundled.
 		const { build }: typeof import('esbuild') = createRequire(join(process.cwd(), 'package.json'))('esbuild');

@@ -3,7 +3,6 @@
 import { afterEach, expect, it, onTestFinished } from 'vitest';
 import { createHandler } from '../../src/exports/http.ts';
 import type { Transport } from '../../src/net/index.ts';
-import { followAction } from '../../src/serve/flight/index.ts';
 import type { EventPage } from '../../src/status/index.ts';
 import {
 	type Address,
@@ -15,6 +14,7 @@ import {
 } from '../../src/swim/index.ts';
 import { createCodec } from '../../src/wire/index.ts';
 import { closeAll, serveFlight } from '../support/flight-server.ts';
+import { followAction } from '../support/follow-action.ts';
 import { start } from '../support/mesh.ts';
 import { until } from '../support/until.ts';
 

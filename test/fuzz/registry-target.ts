@@ -36,7 +36,7 @@ function run(bytes: Uint8Array): void {
 	};
 	const own = { lines: new Map([[1, '[1,1,"a"]']]), entries: new Entries('a', 1), number: 1 };
 	const ignored = { send: async () => undefined, follow: () => true, warnUnsynced: () => undefined, subject: '' };
-	const peer = new Peer({ scope, read: true, own, held, report, checksRoom: () => true, ...ignored }, 'b');
+	const peer = new Peer({ scope, read: true, own, held, report, ...ignored }, 'b');
 	for (const text of Buffer.from(bytes).toString('latin1').split('\0')) {
 		const record = decodeRegistryRecord(Buffer.from(text, 'latin1'));
 		if (record) peer.receive(1, record);

@@ -102,7 +102,7 @@ const link: Target = {
 		const next = (holdsMessages: boolean, holdsRequests: boolean): Uint8Array | undefined =>
 			queue.next(
 				{ isLoaded: () => true, topicOf, holds: () => holdsMessages },
-				{ name: 'a', hasFlowControl: split % 5 !== 0, holdsRequests },
+				{ name: 'a', isIdentified: split % 5 !== 0, holdsRequests },
 			);
 		for (let record = next(split % 2 === 0, split % 3 === 0); record; record = next(false, false)) {
 			decodeMessage('a', record, RECORD_HEADER_BYTES);

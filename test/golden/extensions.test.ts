@@ -2,11 +2,8 @@
 
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { MeshError } from '../../src/mesh/api/errors.ts';
-import { RECORD_HEADER_BYTES } from '../../src/mesh/channels/record.ts';
-import { encodeMessage, encodeReply } from '../../src/mesh/messages/envelope.ts';
 import { createHashRing } from '../../src/ring/index.ts';
-import { type Identity, IdentityPool, ipBytes, MessageKind, type PacketWriter, utf8 } from '../../src/swim/index.ts';
+import { type Identity, IdentityPool, ipBytes, Kind, type PacketWriter, utf8 } from '../../src/swim/index.ts';
 import { bucketOf, DigestSums } from '../../src/swim/state/view-digest.ts';
 import { createCodec, decodeTags, encodeTags } from '../../src/wire/index.ts';
 import { RecordedPacket } from '../support/recorded-packet.ts';
@@ -59,12 +56,6 @@ function written(fill: (packet: PacketWriter) => void): string {
 	return hex(packet.finish({ crc: false }));
 }
 
-function direct(from: string, number: number, kind: MessageKind, record: Uint8Array): string {
-	return hex(
-		codec.directMessage({ kind, life: LIFE, number, from: utf8(from), body: record.subarray(RECORD_HEADER_BYTES) }),
-	);
-}
-
 /** One bit for each bucket that holds a member. */
 function differs(): Uint8Array {
 	const bits = new Uint8Array(16);
@@ -108,13 +99,8 @@ const WRITTEN: Readonly<Record<string, () => string>> = {
 	'nack, the stream was refused, though it listened': () => written((packet) => packet.nack(0x01020304, 'closed')),
 	'nack, the stream was accepted': () => written((packet) => packet.nack(0x01020304, 'accepted')),
 	'nack, the stream ping was answered': () => written((packet) => packet.nack(0x01020304, 'answered')),
-	'message 7 of a: evict, with the text user:42': () =>
-		direct('a', 7, MessageKind.published, encodeMessage('evict', utf8('user:42'))),
-	'message 8 of a: question 3, load': () => direct('a', 8, MessageKind.question, encodeMessage('load', NOBODY, 3)),
-	'message 1 of b: the answer to question 3, 0.5': () =>
-		direct('b', 1, MessageKind.answer, encodeReply(3, utf8('0.5'))),
-	'message 2 of b: question 3 has no handler': () =>
-		direct('b', 2, MessageKind.answer, encodeReply(3, new MeshError('MESH_NO_HANDLER', 'no'))),
+	'broadcast 7 of a, with the text user:42': () =>
+		hex(codec.directMessage({ kind: Kind.delegate, life: LIFE, number: 7, from: utf8('a'), body: utf8('user:42') })),
 	'acknowledgement by b of message 7': () => hex(codec.directAck({ life: LIFE, number: 7, from: utf8('b') })),
 };
 
@@ -167,10 +153,7 @@ const TYPES: Readonly<Record<string, readonly string[]>> = {
 	'nack, the stream was refused, though it listened': ['nackResp'],
 	'nack, the stream was accepted': ['nackResp'],
 	'nack, the stream ping was answered': ['nackResp'],
-	'message 7 of a: evict, with the text user:42': ['directMessage'],
-	'message 8 of a: question 3, load': ['directMessage'],
-	'message 1 of b: the answer to question 3, 0.5': ['directMessage'],
-	'message 2 of b: question 3 has no handler': ['directMessage'],
+	'broadcast 7 of a, with the text user:42': ['directMessage'],
 	'acknowledgement by b of message 7': ['directAck'],
 };
 

@@ -1,4 +1,4 @@
-// The links that programs print lead to their subject. test/released/links.test.ts checks the list against the releases.
+// The links that programs print lead to their subject. test/released/links.test.ts checks the list against the release.
 
 import { posix } from 'node:path';
 import { fileURLToPath } from 'node:url';

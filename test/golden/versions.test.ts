@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { RULES_VERSION, SINCE, supports } from '../../src/swim/versions.ts';
+import { MESH_VERSION, RULES_VERSION, SINCE, supports } from '../../src/swim/versions.ts';
 
 it('the protocol page lists every feature with its first version', () => {
 	const page = readFileSync(new URL('../../docs/protocol.md', import.meta.url), 'utf8');
@@ -11,16 +11,16 @@ it('the protocol page lists every feature with its first version', () => {
 	expect(Object.fromEntries(rows)).toEqual(SINCE);
 });
 
-it('a node without channels announces the last version before them', () => {
-	expect(RULES_VERSION).toBe(SINCE.channels - 1);
+it('a node without channels announces 4, and one with channels 12', () => {
+	expect([RULES_VERSION, MESH_VERSION]).toEqual([4, 12]);
 });
 
 it.each([
-	['5', false],
-	['6', true],
+	['10', false],
+	['11', true],
 	['12', true],
-	['6.0', false],
+	['11.0', false],
 	['', false],
-])('the tag lb=%s supports jobs: %s', (lb, expected) => {
-	expect(supports({ tags: { lb } }, 'jobs')).toBe(expected);
+])('the tag lb=%s supports channels: %s', (lb, expected) => {
+	expect(supports({ tags: { lb } }, 'channels')).toBe(expected);
 });

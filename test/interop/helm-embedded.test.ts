@@ -46,7 +46,7 @@ describe.runIf(kubeToolsPresent('the chart of an embedded service'))('with embed
 		expect(read('deploy/embedded/Dockerfile')).toContain('\nENTRYPOINT ["tini", "--"]\n');
 	});
 
-	it('the example store keeps its minimum beside a variable that is added as docs/upgrading-older.md advises', async () => {
+	it('the example store keeps its minimum beside a variable that is added as its README advises', async () => {
 		const extraEnv = [
 			{ name: 'MESH_MIN_MEMBERS', value: '2' },
 			{ name: 'REGION', value: 'east' },

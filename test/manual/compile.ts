@@ -27,42 +27,54 @@ declare const cache: Map<string, string>
 declare const server: import('node:http').Server
 `;
 
+interface Target {
+	/** The directory of the files, from which `longbow-mesh` is resolved. Default: the repository. */
+	readonly project?: string;
+	/** Also reports the errors of writing declaration files. */
+	readonly declaration?: boolean;
+}
+
 /** Returns the errors as `path:line: message`. */
-export function compile(blocks: readonly Block[], files: readonly string[] = []): string[] {
-	const sources = new Map([[join(repository, 'common.d.ts'), COMMON]]);
+export function compile(
+	blocks: readonly Block[],
+	files: readonly string[] = [],
+	{ project = repository, declaration = false }: Target = {},
+): string[] {
+	const sources = new Map([[join(project, 'common.d.ts'), COMMON]]);
 	for (const { page, line, language, code, declarations } of blocks) {
-		const name = join(repository, `${page}@${line}`);
+		const name = join(project, `${page}@${line}`);
 		const atItsLine = '\n'.repeat(line - 1) + code;
 		sources.set(`${name}.mts`, [atItsLine, ...declarations].join(';\n'));
 		// As JavaScript, it is only parsed: this finds TypeScript syntax in a `js` block.
 		if (language === 'js') sources.set(`${name}.mjs`, atItsLine);
 	}
-	const roots = [...sources.keys(), ...files.map((file) => join(repository, file))];
-	const program = ts.createProgram(roots, OPTIONS, hostWith(sources));
-	return ts.getPreEmitDiagnostics(program).map(describe);
+	const roots = [...sources.keys(), ...files.map((file) => join(project, file))];
+	const program = ts.createProgram(roots, { ...OPTIONS, declaration }, hostWith(sources, project));
+	return ts.getPreEmitDiagnostics(program).map((diagnostic) => describe(diagnostic, project));
 }
 
-function hostWith(sources: ReadonlyMap<string, string>): ts.CompilerHost {
+function hostWith(sources: ReadonlyMap<string, string>, project: string): ts.CompilerHost {
 	const host = ts.createCompilerHost(OPTIONS);
 	const cache = ts.createModuleResolutionCache(repository, (name) => name, OPTIONS);
 	host.readFile = (path) => sources.get(path) ?? ts.sys.readFile(path);
 	host.resolveModuleNameLiterals = (literals, importer, _, options, file) =>
 		literals.map((literal) => {
 			const mode = ts.getModeForUsageLocation(file, literal, options);
-			return ts.resolveModuleName(literal.text, origin(literal.text, importer), options, host, cache, undefined, mode);
+			const from = origin(literal.text, importer, project);
+			return ts.resolveModuleName(literal.text, from, options, host, cache, undefined, mode);
 		});
 	return host;
 }
 
 /** The file from which an import is resolved. Packages are those of test/tools, whichever page or recipe names them. */
-function origin(name: string, importer: string): string {
+function origin(name: string, importer: string, project: string): string {
 	if (name.startsWith('.') || importer.includes('/node_modules/')) return importer;
-	return join(repository, name.startsWith('longbow-mesh') ? '' : 'test/tools', 'importer.ts');
+	return join(name.startsWith('longbow-mesh') ? project : join(repository, 'test/tools'), 'importer.ts');
 }
 
-function describe({ file, start = 0, messageText }: ts.Diagnostic): string {
+function describe({ file, start = 0, messageText }: ts.Diagnostic, project: string): string {
 	const message = ts.flattenDiagnosticMessageText(messageText, '\n');
 	if (file === undefined) return message;
-	const path = relative(repository, file.fileName).replace(/@\d+\.m[jt]s$/, '');
+	const path = relative(project, file.fileName).replace(/@\d+\.m[jt]s$/, '');
 	return `${path}:${file.getLineAndCharacterOfPosition(start).line + 1}: ${message}`;
 }

@@ -36,6 +36,24 @@ describe('a host with several processes', () => {
 			expect(await countsOf(e2!)).toEqual(each(7));
 		}));
 
+	it('costs a check one wait once they are suspect, because only the first holder is then asked', () =>
+		runCluster({}, async (cluster) => {
+			const all = [...WEST, 'e1', 'e2'];
+			await startWorkers(cluster, WEST, '10.0.0.1');
+			await startWorkers(cluster, ['e1', 'e2'], '10.0.0.2');
+			const ring = createHashRing();
+			for (const name of all) ring.add(name);
+			const key = KEYS.find((each) => ring.owners(slotOf(each), 2).every((name) => WEST.includes(name)))!;
+			const e1 = createCounters(cluster.node('e1'), 'login');
+			await addToEach(e1, 5, [key]);
+			await cluster.sleep(100);
+			for (const name of WEST) cluster.vanish(name);
+			await cluster.until(() => WEST.every((name) => cluster.node('e1').member(name)?.state === 'suspect'));
+			const counts = addToEach(e1, 1, [key]);
+			expect(await timed(cluster, counts)).toBeLessThan(300);
+			expect(await counts).toEqual([6]);
+		}));
+
 	it('causes a third copy only of the keys that it holds twice, and only while there is another host', () =>
 		runCluster({}, async (cluster) => {
 			await startWorkers(cluster, WEST, '10.0.0.1');
@@ -82,7 +100,7 @@ describe('the placement of a name', () => {
 	it('follows a change of address', () => {
 		const ips: Record<string, string> = { n0: '10.0.0.1', n1: '10.0.0.2', n2: '10.0.0.3' };
 		const placement = placementOf(new SharedRing(), NAMES.slice(0, 3), (member) => ips[member]!);
-		const spares = (): Set<string> => new Set(SLOTS.flatMap((slot) => placement.membersOf(slot).spares));
+		const spares = (): Set<string> => new Set(SLOTS.flatMap((slot) => placement.holdersOf(slot).slice(2)));
 		expect(spares()).toEqual(new Set());
 		ips.n1 = ips.n0!;
 		placement.readAddresses();

@@ -43,35 +43,17 @@ it('a member with slow subscribers defers their messages, and answers a later re
 		expect((await answer).json()).toBe(1_025);
 	}));
 
-it('a large message to a member without channels needs streams', () =>
-	runCluster({}, async (cluster) => {
-		const a = await cluster.start({ name: 'a', streams: false });
-		await cluster.start({ name: 'b', streams: false, compat: 'serf' });
-		await converged(cluster);
-		await expect(a.publish('t', 'x'.repeat(1_400))).rejects.toThrow(/^data of 1400 bytes does not fit a packet/);
-		expect(await a.publish('t', 'x'.repeat(1_000))).toEqual({ told: 1, of: 1 });
-	}));
-
-it('a message that is too large for one member reaches the others, and counts it as not told', () =>
-	runCluster({}, async (cluster) => {
-		const a = await cluster.start({ name: 'a', streams: false, onWarning: () => undefined });
-		await cluster.start({ name: 'b', streams: false, compat: 'serf' });
-		const c = await cluster.start({ name: 'c', streams: false });
-		c.handle('t', () => 1);
-		await converged(cluster);
-		expect(await a.publish('t', 'x'.repeat(2_000))).toEqual({ told: 1, of: 2 });
-		const results = await a.query('t', 'x'.repeat(2_000), { to: ['b', 'c'] });
-		expect(results.map(({ status }) => status)).toEqual(['rejected', 'fulfilled']);
-	}));
-
-it('members without the message extension are skipped by publish() and fail request()', () =>
-	runCluster({}, async (cluster) => {
-		const a = await cluster.start({ name: 'a' });
-		const b = await cluster.start({ name: 'b', extensions: false });
-		await cluster.until(() => a.members.length === 2 && b.members.length === 2);
-		expect(await a.publish('t')).toEqual({ told: 0, of: 0 });
-		await expect(a.request('b', 't')).rejects.toMatchObject({ code: 'MESH_NO_HANDLER' });
-	}));
+it.each([{ extensions: false }, { compat: 'serf' }] as const)(
+	'publish() skips a member with %j, and request() fails',
+	(options) =>
+		runCluster({}, async (cluster) => {
+			const a = await cluster.start({ name: 'a' });
+			const b = await cluster.start({ name: 'b', ...options });
+			await cluster.until(() => a.members.length === 2 && b.members.length === 2);
+			expect(await a.publish('t')).toEqual({ told: 0, of: 0 });
+			await expect(a.request('b', 't')).rejects.toMatchObject({ code: 'MESH_NO_HANDLER' });
+		}),
+);
 
 it('a message for a process that restarts does not reach its successor', () =>
 	runCluster({}, async (cluster) => {

@@ -1,8 +1,6 @@
-// The installed package works with older TypeScript versions, CommonJS and editors.
-import { writeFileSync } from 'node:fs';
+// The installed package works with older TypeScript versions and CommonJS.
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
-import ts from 'typescript';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { read } from '../support/manual.ts';
 import { entryPoints, type InstalledPackage, installPackage, manifest } from './installed.ts';
@@ -57,24 +55,6 @@ export const handler: typeof createHandler = createHandler;
 	])('accept overloads of the message methods in TypeScript %s', (_, compiler) => {
 		const files = ['overloaded.ts', 'type-of.ts'].map((name) => [name, read(`test/package/types/${name}`)]);
 		expect(installed.compile(Object.fromEntries(files), ['--allowImportingTsExtensions'], compiler)).toBe('');
-	});
-
-	it.each(['editor.mts', 'editor.cts'])('make an editor flag deprecated helpers, and only those, in %s', (name) => {
-		const path = join(installed.project, name);
-		const code = "import { fold, plural } from 'longbow-mesh/status';\nexport const used = [fold, plural];";
-		writeFileSync(path, code);
-		const service = ts.createLanguageService({
-			getCompilationSettings: () => ({ module: ts.ModuleKind.NodeNext, noLib: true, types: [] }),
-			getScriptFileNames: () => [path],
-			getScriptVersion: () => '1',
-			getScriptSnapshot: (file) => ts.ScriptSnapshot.fromString(ts.sys.readFile(file) ?? ''),
-			getCurrentDirectory: () => installed.project,
-			getDefaultLibFileName: ts.getDefaultLibFilePath,
-			readFile: ts.sys.readFile,
-			fileExists: ts.sys.fileExists,
-		});
-		const flagged = service.getSuggestionDiagnostics(path).filter(({ reportsDeprecated }) => reportsDeprecated);
-		expect(new Set(flagged.map(({ start, length }) => code.slice(start, start + length)))).toEqual(new Set(['plural']));
 	});
 });
 

@@ -11,14 +11,6 @@ const FLAGS = '--declaration --emitDeclarationOnly --noEmit false --outDir out -
 	' ',
 );
 
-/** Internal classes that properties of low-level objects hold. A class with private fields cannot be written out. */
-const UNNAMED_CLASSES: Readonly<Record<string, readonly string[]>> = {
-	'longbow-mesh/serf': ['LamportClock'],
-	'longbow-mesh/sim': ['MemberTable', 'DigestSums'],
-	'longbow-mesh/status': ['Rejections'],
-	'longbow-mesh/swim': ['MemberTable', 'DigestSums'],
-};
-
 /** These have the status of a node, but do not load the main entry point, whose types need those of Node.js. */
 const USED_WITH_A_NODE = ['longbow-mesh/status', 'longbow-mesh/sim'];
 
@@ -39,15 +31,12 @@ export const json = async () => (await mesh.request('b', 'user', 1)).json();`;
 
 /** The values of an interface are `any` in `Object.entries`, and those of an anonymous type are not. */
 const WITH_ENTRIES = `import type { Mesh, TraceContexts } from 'longbow-mesh';
-import type { NodeStatus } from 'longbow-mesh/status';
 declare const mesh: Mesh;
-declare const parts: ConstructorParameters<typeof NodeStatus>[0];
 declare const trace: TraceContexts['longbow-mesh:send'];
 declare function log(fields: [string, string][]): void;
 mesh.on('conflict', (event) => log(Object.entries(event)));
 log(Object.entries(mesh.status.messages!));
 log(Object.entries(mesh.status.unreachable!));
-log(Object.entries(parts));
 log(Object.entries(trace));
 export const mock: Mesh['status']['messages'] = {
 	...mesh.status.messages!,
@@ -58,10 +47,6 @@ export const mock: Mesh['status']['messages'] = {
 const OTHER_VALUES = [
 	['metrics', '(mesh: Parameters<typeof library.metricsText>[0]) => mesh.status.messages'],
 	['http', '(mesh: Parameters<typeof library.createHandler>[0]) => [mesh.status.messages, mesh.status.unreachable]'],
-	['ring', "(event: Parameters<library.RingFollower['follow']>[0]) => event.type === 'refuted' && event"],
-	['status', '(parts: ConstructorParameters<typeof library.NodeStatus>[0]) => parts'],
-	['swim', '(node: library.Memberlist) => [node.search.awaitedPeers, node.channelPort().route, node.attachChannels]'],
-	['wire', '(codec: library.MemberlistCodec) => ({ ...codec })'],
 ];
 
 const COMPILERS = [
@@ -92,8 +77,7 @@ afterAll(() => installed?.[Symbol.dispose]());
 // One compilation each, because a compiler can use the names of every entry point that it has loaded.
 it.each(entryPoints)('the results of %s can be returned', (entryPoint) => {
 	const imports = USED_WITH_A_NODE.includes(entryPoint) ? "import 'longbow-mesh';\n" : '';
-	const errors = installed.compile({ 'all.mts': imports + consumerOf(entryPoint) }, FLAGS).match(/.+/g) ?? [];
-	expect(errors).toEqual((UNNAMED_CLASSES[entryPoint] ?? []).map((name) => expect.stringContaining(`'${name}'`)));
+	expect(installed.compile({ 'all.mts': imports + consumerOf(entryPoint) }, FLAGS)).toBe('');
 });
 
 it.each(COMPILERS)(
@@ -113,13 +97,6 @@ it.each(COMPILERS)("another file can export a group of the manual's typed mesh i
 		'stores.mts': "import { mesh } from './mesh.mjs';\nexport const stores = mesh.group({ role: 'store' });",
 	};
 	expect(installed.compile(files, FLAGS, compiler)).toBe('');
-});
-
-it("an application's transport can have fields with the names of former internal members", () => {
-	const source = `import type { Transport } from 'longbow-mesh/net';
-declare const inner: Transport;
-export const transport: Transport = { ...inner, socketCount: 0, takeBacklog: true, oneSocketReason: '', addIPv6: false };`;
-	expect(installed.compile({ 'transport.mts': source }, FLAGS)).toBe('');
 });
 
 it.each(COMPILERS)('events and the status behave like interfaces in TypeScript %s', (_, compiler) => {

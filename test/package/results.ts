@@ -13,7 +13,7 @@ declare function having<T, Key extends string>(union: T, key: Key): T extends un
 export function returningAllResults(program: ts.Program, file: string, entryPoint: string): string {
 	const checker = program.getTypeChecker();
 	const exported = checker.getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(file)!)!);
-	const values = exported.map((symbol) => exportedValue(checker, symbol));
+	const values = exported.flatMap((symbol) => exportedValues(checker, symbol));
 	const seen = new Set<ts.Type>();
 	const lines = [`import * as library from '${entryPoint}';`, HELPERS];
 	for (const [code, declared] of values) {
@@ -27,12 +27,16 @@ export function returningAllResults(program: ts.Program, file: string, entryPoin
 	return lines.join('\n');
 }
 
-function exportedValue(checker: ts.TypeChecker, alias: ts.Symbol): Value {
+/** A constant that is exported only as a type has no value. */
+function exportedValues(checker: ts.TypeChecker, alias: ts.Symbol): Value[] {
 	const symbol = alias.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(alias) : alias;
-	if (!(symbol.flags & ts.SymbolFlags.Type)) return [`library.${alias.name}`, checker.getTypeOfSymbol(symbol)];
+	if (!(symbol.flags & ts.SymbolFlags.Type)) {
+		const isTypeOnly = ts.isTypeOnlyExportDeclaration(alias.declarations![0]!);
+		return isTypeOnly ? [] : [[`library.${alias.name}`, checker.getTypeOfSymbol(symbol)]];
+	}
 	const { typeParameters } = symbol.declarations![0] as ts.InterfaceDeclaration;
 	const typeArguments = typeParameters ? `<${typeParameters.map(() => 'any')}>` : '';
-	return [`instance<library.${alias.name}${typeArguments}>()`, checker.getDeclaredTypeOfSymbol(symbol)];
+	return [[`instance<library.${alias.name}${typeArguments}>()`, checker.getDeclaredTypeOfSymbol(symbol)]];
 }
 
 function resultsOf(checker: ts.TypeChecker, [code, type]: Value): Value[] {

@@ -7,7 +7,6 @@ import { ViewJournal } from '../../agent/sim/view-journal.ts';
 import { DEFAULT_JOURNAL_BYTES, readJournal, startsLikeJournal } from '../../src/journal/index.ts';
 import { hostStatus } from '../../src/sim/index.ts';
 import { eventPage, memberObjects, type NodeStatus, type StatusSource, whyDocument } from '../../src/status/index.ts';
-import { MessageKind } from '../../src/swim/index.ts';
 import { Keyring } from '../../src/wire/index.ts';
 import { playerOf, replayAll } from '../support/journals.ts';
 import { MachineWorld } from '../support/world.ts';
@@ -53,17 +52,7 @@ function record(seed: number, streams = true, maxBytes?: number) {
 	for (const other of others) world.discover(other, [host]);
 	world.run(3_000);
 	world.setTags(host, { role: 'é', zone: 'eu-1a' });
-	for (const sender of [host, others[0]!]) {
-		world.input(sender, { type: 'broadcast', body: PAYLOAD });
-		for (const [id, bytes] of [100, 3_000].entries()) {
-			world.sim.input(sender.sim, {
-				type: 'tell',
-				id,
-				kind: MessageKind.published,
-				body: Buffer.alloc(bytes, PAYLOAD),
-			});
-		}
-	}
+	for (const sender of [host, others[0]!]) world.input(sender, { type: 'broadcast', body: PAYLOAD });
 	world.loss = 0.1;
 	world.run(2_000);
 	world.kill(others[3]!);
@@ -100,7 +89,7 @@ describe('a journal', () => {
 	});
 
 	it('contains no payload, key or label', () => {
-		expect(host.machine.counters.messages.received).toBe(2);
+		expect(host.machine.counters.traffic.user.packetsReceived).toBeGreaterThan(0);
 		for (const secret of [PAYLOAD, KEY, Buffer.from(LABEL)].map((bytes) => bytes.subarray(0, 12))) {
 			for (const encoding of ['utf8', 'hex', 'base64'] as const)
 				expect(file.includes(secret.toString(encoding))).toBe(false);

@@ -1,14 +1,11 @@
 // Current and released processes whose event loops are all busy exchange messages, and detect a crash together.
 
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { expect, it } from 'vitest';
 import { repository } from '../package/installed.ts';
 import { runInTest } from '../support/run-in-test.ts';
 import type { Running } from '../support/running.ts';
-import { entryPointsOf } from './entry-points.ts';
-import { describeReleases } from './release-build.ts';
-import { RELEASE_0_2_0, RELEASES_WITH_DRAIN } from './releases.ts';
+import { urlOfEntryPoint } from './entry-points.ts';
+import { release } from './release-build.ts';
 
 const REQUESTS = 10;
 
@@ -33,7 +30,7 @@ for (let turn = 0; ; turn++) {
 }`;
 
 function start(directory: string, name: string, ...seeds: string[]): Running {
-	const entryPoint = pathToFileURL(join(directory, entryPointsOf(directory).get('')!.default)).href;
+	const entryPoint = urlOfEntryPoint(directory);
 	return runInTest(process.execPath, ['--input-type=module', '-e', PROGRAM, entryPoint, name, ...seeds], {
 		title: name,
 	});
@@ -43,20 +40,15 @@ function linesOf({ lines }: Running, start: string): string[] {
 	return lines.filter((line) => line.startsWith(start));
 }
 
-await describeReleases(
-	({ directory }) => {
-		it('busy members of both versions reply in order, and all learn of a crash', async () => {
-			const first = start(repository, 'new-1');
-			const seed = await first.until('it listens', () => linesOf(first, '127.')[0]);
-			const survivors = [first, start(repository, 'new-2', seed), start(directory, 'old-1', seed)];
-			const victim = start(directory, 'old-2', seed);
-			const counts = Array.from({ length: 3 * REQUESTS }, (_, index) => 1 + Math.floor(index / 3));
-			for (const each of [...survivors, victim])
-				expect(await each.until('all replies', () => linesOf(each, 'replies')[0], 60_000)).toBe(`replies ${counts}`);
-			await victim.end();
-			for (const each of survivors) await each.until('the death', () => linesOf(each, 'dead')[0], 60_000);
-			expect(survivors.flatMap((each) => linesOf(each, 'dead'))).toEqual(['dead old-2', 'dead old-2', 'dead old-2']);
-		});
-	},
-	[RELEASE_0_2_0, ...RELEASES_WITH_DRAIN],
-);
+it('busy members of both versions reply in order, and all learn of a crash', async () => {
+	const first = start(repository, 'new-1');
+	const seed = await first.until('it listens', () => linesOf(first, '127.')[0]);
+	const survivors = [first, start(repository, 'new-2', seed), start(release, 'old-1', seed)];
+	const victim = start(release, 'old-2', seed);
+	const counts = Array.from({ length: 3 * REQUESTS }, (_, index) => 1 + Math.floor(index / 3));
+	for (const each of [...survivors, victim])
+		expect(await each.until('all replies', () => linesOf(each, 'replies')[0], 60_000)).toBe(`replies ${counts}`);
+	await victim.end();
+	for (const each of survivors) await each.until('the death', () => linesOf(each, 'dead')[0], 60_000);
+	expect(survivors.flatMap((each) => linesOf(each, 'dead'))).toEqual(['dead old-2', 'dead old-2', 'dead old-2']);
+});

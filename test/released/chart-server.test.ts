@@ -10,9 +10,9 @@ import { describeInNamespaces } from '../netns/support/describe.ts';
 import { Network } from '../netns/support/namespaces.ts';
 import { kubeToolsPresent } from '../support/kube-tools.ts';
 import { hasTools } from '../support/tools.ts';
-import { describeReleases } from './release-build.ts';
-import { RELEASE_0_7_0 } from './releases.ts';
+import { release } from './release-build.ts';
 
+const RELEASED_CHART = join(release, 'deploy/helm/longbow');
 const TEST_MS = 120_000;
 const WHAT = 'upgrades of the chart on a real API server';
 const present = hasTools(WHAT, 'kube-apiserver', 'etcd', 'openssl') && kubeToolsPresent(WHAT);
@@ -51,7 +51,7 @@ function firstName({ template }: KubeObject): string | undefined {
 	return environmentOf(template.spec.containers[0], 'longbow-0', { address: '' }).LONGBOW_NODE_ID;
 }
 
-function testUpgrades(released: string): void {
+function testUpgrades(): void {
 	beforeAll(async () => {
 		network = await Network.create({ hosts: 1 });
 		server = new KubeServer(network.hosts[0]!);
@@ -75,7 +75,7 @@ function testUpgrades(released: string): void {
 	});
 
 	it.each(MODES)('%s keeps the size after the steps of the guide from a number to none', async (mode) => {
-		await apply(released, mode, '--set replicas=5');
+		await apply(RELEASED_CHART, mode, '--set replicas=5');
 		await server.sh(STEPS_TO_NULL);
 		expect((await server.get('statefulset/longbow')).spec.replicas).toBe(5);
 		await server.sh('kubectl scale statefulset longbow --replicas=10');
@@ -108,19 +108,12 @@ function testUpgrades(released: string): void {
 	});
 
 	it('keeps the names that a duplicate variable gives the members', async () => {
-		const installed = await apply(released, '--server-side=false', OVERRIDE);
+		const installed = await apply(RELEASED_CHART, '--server-side=false', OVERRIDE);
 		expect(await apply(CHART, '--reuse-values')).toEqual(installed);
 		expect(firstName(await apply(CHART, OVERRIDE))).toBe('east-longbow-0');
 	});
 }
 
-await describeReleases(
-	({ directory }) => {
-		describeInNamespaces('a real API server', () => {
-			describe.runIf(present)('helm upgrade', { timeout: TEST_MS }, () =>
-				testUpgrades(join(directory, 'deploy/helm/longbow')),
-			);
-		});
-	},
-	[RELEASE_0_7_0],
-);
+describeInNamespaces('a real API server', () => {
+	describe.runIf(present)('helm upgrade', { timeout: TEST_MS }, testUpgrades);
+});

@@ -1,22 +1,25 @@
-// Upgrades a released Helm chart to the current one, as `helm upgrade` does with and without `--reuse-values`.
+// Upgrades the released Helm chart to the current one, as `helm upgrade` does with and without `--reuse-values`.
 
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { loadConfig } from '../../agent/config/index.ts';
 import { CHART, helm, type KubeObject, objectsOf, only } from '../interop/support/helm.ts';
 import { environmentOf } from '../interop/support/image-pod.ts';
 import { labelSelector } from '../interop/support/kube-selectors.ts';
 import { kubeToolsPresent } from '../support/kube-tools.ts';
-import { describeStoredFiles } from './release-build.ts';
-import { RELEASE_0_1_0_A } from './releases.ts';
+import { release } from './release-build.ts';
+import { storedPath } from './stored-files.ts';
 
 const present = kubeToolsPresent('upgrades of the Helm chart');
+const RELEASED_CHART = join(release, 'deploy/helm/longbow');
+/** The default tag is the chart's version, so it is pinned. */
+const IMAGE = { tag: 'pinned', repository: 'registry.example/longbow' };
 const EXTRA_ENV = [{ name: 'PEER', value: '$(POD_IP):$(LONGBOW_GOSSIP_PORT)' }];
 
-async function objects(chart: string, image: object, gossip: object = {}): Promise<readonly KubeObject[]> {
-	return objectsOf(await helm(['template', 'longbow', chart], { image, gossip, extraEnv: EXTRA_ENV }));
+async function objects(chart: string, gossip: object = {}): Promise<readonly KubeObject[]> {
+	return objectsOf(await helm(['template', 'longbow', chart], { image: IMAGE, gossip, extraEnv: EXTRA_ENV }));
 }
 
 /** The configuration has the name and the weight, which decide the member's keys on the ring. */
@@ -46,48 +49,41 @@ function valuesOf(chart: string): string[] {
 	return paths(JSON.parse(readFileSync(join(chart, 'values.schema.json'), 'utf8')));
 }
 
-await describeStoredFiles(({ commit, directory }) => {
-	// The default tag is the chart's version, so it is pinned. Only the first release has a default repository.
-	const image = {
-		tag: 'pinned',
-		repository: commit === RELEASE_0_1_0_A.commit ? undefined : 'registry.example/longbow',
-	};
+it('the chart keeps every value', () => {
+	expect(valuesOf(RELEASED_CHART)).toContain('gossip.discovery.provider');
+	expect(valuesOf(CHART)).toEqual(expect.arrayContaining(valuesOf(RELEASED_CHART)));
+});
 
-	const installed = join(directory, 'deploy/helm/longbow');
-
-	it('the chart keeps every value', () => {
-		expect(valuesOf(installed)).toContain('gossip.discovery.provider');
-		expect(valuesOf(CHART)).toEqual(expect.arrayContaining(valuesOf(installed)));
+describe.runIf(present)('helm upgrade with the new defaults', () => {
+	it.each([undefined, '0.0.0.0', '::'])('keeps names, keys and addresses with the bindAddr %s', async (bindAddr) => {
+		const gossip = { bindAddr, keys: [Buffer.alloc(32).toString('base64')] };
+		// An address that was set also keeps its meaning in a pod with IPv6.
+		const podIp = bindAddr === undefined ? '10.0.0.5' : 'fd00::5';
+		const [before, after] = await Promise.all(
+			[RELEASED_CHART, CHART].map(async (chart) => firstMember(await objects(chart, gossip), podIp)),
+		);
+		expect(after).toEqual(before);
 	});
+});
 
-	describe.runIf(present)('helm upgrade with the new defaults', () => {
-		it.each([undefined, '0.0.0.0', '::'])('keeps names, keys and addresses with the bindAddr %s', async (bindAddr) => {
-			const pinned = { ...image, repository: 'registry.example/longbow' };
-			const gossip = { bindAddr, keys: [Buffer.alloc(32).toString('base64')] };
-			// An address that was set also keeps its meaning in a pod with IPv6.
-			const podIp = bindAddr === undefined ? '10.0.0.5' : 'fd00::5';
-			const [before, after] = await Promise.all(
-				[installed, CHART].map(async (chart) => firstMember(await objects(chart, pinned, gossip), podIp)),
-			);
-			expect(after).toEqual(before);
-		});
-	});
+describe.runIf(present)('helm upgrade --reuse-values', () => {
+	/** With --reuse-values, the defaults of the chart that was installed first take the place of the chart's own. */
+	function objectsWith(defaults: string, chart: string): Promise<readonly KubeObject[]> {
+		const copy = mkdtempSync(join(tmpdir(), 'longbow-chart-'));
+		onTestFinished(() => rmSync(copy, { recursive: true, force: true }));
+		cpSync(chart, copy, { recursive: true, dereference: true });
+		cpSync(defaults, join(copy, 'values.yaml'));
+		return objects(copy);
+	}
 
-	describe.runIf(present)('helm upgrade --reuse-values', () => {
-		it('restarts no pod and changes no immutable field when the image is pinned', async () => {
-			const upgraded = mkdtempSync(join(tmpdir(), 'longbow-chart-'));
-			try {
-				// With --reuse-values the defaults of the installed chart take the place of the new ones.
-				cpSync(CHART, upgraded, { recursive: true, dereference: true });
-				cpSync(join(installed, 'values.yaml'), join(upgraded, 'values.yaml'));
-				const [before, after] = [await objects(installed, image), await objects(upgraded, image)];
-				expect(only(after, 'StatefulSet').spec).toEqual(only(before, 'StatefulSet').spec);
-				const services = (all: readonly KubeObject[]): unknown[] =>
-					all.flatMap(({ kind, metadata, spec }) => (kind === 'Service' ? [[metadata.name, spec]] : []));
-				expect(services(after)).toEqual(services(before));
-			} finally {
-				rmSync(upgraded, { recursive: true, force: true });
-			}
-		});
+	it.each([
+		['the release', join(RELEASED_CHART, 'values.yaml')],
+		['the first chart', storedPath('a5ab40d/values.yaml')],
+	])('restarts no pod and changes no immutable field with the values of %s', async (_, defaults) => {
+		const [before, after] = [await objectsWith(defaults, RELEASED_CHART), await objectsWith(defaults, CHART)];
+		expect(only(after, 'StatefulSet').spec).toEqual(only(before, 'StatefulSet').spec);
+		const services = (all: readonly KubeObject[]): unknown[] =>
+			all.flatMap(({ kind, metadata, spec }) => (kind === 'Service' ? [[metadata.name, spec]] : []));
+		expect(services(after)).toEqual(services(before));
 	});
 });

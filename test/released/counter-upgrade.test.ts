@@ -1,4 +1,4 @@
-// Counts while processes change between a release and the current build, on hosts with two processes each.
+// Counts while processes change between the release and the current build, on hosts with two processes each.
 
 import { describe, expect, it } from 'vitest';
 import { type Mesh, startNode } from '../../src/mesh/index.ts';
@@ -7,11 +7,10 @@ import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import { releasedModules } from '../api/released-node.ts';
 import { countsOf, KEYS } from '../support/counters.ts';
-import { RELEASES_WITH_DRAIN } from './releases.ts';
-import { releasesOfSuite } from './selection.ts';
 
 type Version = { readonly startNode: typeof startNode; readonly createCounters: typeof createCounters };
 
+const RELEASED = await releasedModules<Version>(['mesh/create-mesh.ts', 'rate-limit/counters.ts']);
 const CURRENT: Version = { startNode, createCounters };
 const NAMES = ['e1', 'w1', 'e2', 'w2'];
 const WINDOW_MS = 900_000;
@@ -53,12 +52,11 @@ class Service {
 	}
 }
 
-describe.each(releasesOfSuite(RELEASES_WITH_DRAIN))('counters and release $version', (release) => {
+describe('counters', () => {
 	it.each([1, 2, 3])('keep their counts through an upgrade and a rollback: seed %i', async (seed) => {
-		const released = await releasedModules<Version>(release, ['mesh/create-mesh.ts', 'rate-limit/counters.ts']);
 		await runCluster({ seed }, async (cluster) => {
 			const service = new Service(cluster);
-			for (const version of [released, CURRENT, released]) {
+			for (const version of [RELEASED, CURRENT, RELEASED]) {
 				for (const name of NAMES) {
 					await service.start(name, version);
 					await service.expectSharedCounts();
@@ -68,10 +66,9 @@ describe.each(releasesOfSuite(RELEASES_WITH_DRAIN))('counters and release $versi
 	});
 
 	it('copy a slot again to a spare that moves up, because the released process has sent it nothing', async () => {
-		const released = await releasedModules<Version>(release, ['mesh/create-mesh.ts', 'rate-limit/counters.ts']);
 		await runCluster({}, async (cluster) => {
 			const service = new Service(cluster);
-			await service.start('w1', released);
+			await service.start('w1', RELEASED);
 			for (const name of ['w2', 'e1']) await service.start(name, CURRENT);
 			await service.expectSharedCounts();
 			for (const name of ['w1', 'w2']) {

@@ -1,21 +1,18 @@
-// A current member drains beside a released one, which before 0.4.0 cannot confirm the weight.
+// A current member drains beside a released one, which confirms the weight.
 
 import { expect, it } from 'vitest';
 import { agree, at, start } from '../support/mesh.ts';
 import { until } from '../support/until.ts';
 import { createMeshOf } from './entry-points.ts';
-import { describeReleases } from './release-build.ts';
-import { hasDrain } from './releases.ts';
+import { release } from './release-build.ts';
 
-await describeReleases((release) => {
-	it('drain resolves without a warning or an unsupported query, and the released member takes the keys', async () => {
-		const warnings: string[] = [];
-		const options = { suspicionTimeoutMs: 30_000 };
-		const old = await start('old', options, await createMeshOf(release.directory));
-		const current = await start('new', { ...options, seeds: [at(old)], onWarning: ({ code }) => warnings.push(code) });
-		await agree([old, current], 'new old');
-		await current.drain();
-		await until('the released member owns all keys', () => old.ring.owners('key', 2).join() === 'old');
-		expect([warnings, old.status.counters.traffic.user.packetsReceived > 0]).toEqual([[], hasDrain(release)]);
-	});
+it('drain resolves without a warning, and the released member takes the keys', async () => {
+	const warnings: string[] = [];
+	const options = { suspicionTimeoutMs: 30_000 };
+	const old = await start('old', options, await createMeshOf(release));
+	const current = await start('new', { ...options, seeds: [at(old)], onWarning: ({ code }) => warnings.push(code) });
+	await agree([old, current], 'new old');
+	await current.drain();
+	await until('the released member owns all keys', () => old.ring.owners('key', 2).join() === 'old');
+	expect([warnings, old.status.counters.traffic.user.packetsReceived > 0]).toEqual([[], true]);
 });

@@ -13,20 +13,24 @@ interface EntryPoint {
 /** The entry points by subpath: `''`, `/ring`, … */
 export function entryPointsOf(directory: string): ReadonlyMap<string, EntryPoint> {
 	const { exports } = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8'));
-	const entries = Object.entries<(EntryPoint & { import?: EntryPoint }) | string>(exports).flatMap(([path, entry]) =>
-		typeof entry === 'string' ? [] : [[path.slice(1), entry.import ?? entry] as const],
+	const entries = Object.entries<{ import: EntryPoint } | string>(exports).flatMap(([path, entry]) =>
+		typeof entry === 'string' ? [] : [[path.slice(1), entry.import] as const],
 	);
 	return new Map(entries);
 }
 
-/** Imports an entry point of the package in `directory`. */
+/** The URL of the module for an entry point of the package in `directory`. */
+export function urlOfEntryPoint(directory: string, subpath = ''): string {
+	const file = entryPointsOf(directory).get(subpath)?.default;
+	if (file === undefined) throw new Error(`${directory} has no entry point "${subpath}"`);
+	return pathToFileURL(join(directory, file)).href;
+}
+
 export function importEntryPoint<Exports = Record<string, unknown>>(
 	directory: string,
 	subpath: string,
 ): Promise<Exports> {
-	const file = entryPointsOf(directory).get(subpath)?.default;
-	if (file === undefined) throw new Error(`${directory} has no entry point "${subpath}"`);
-	return import(pathToFileURL(join(directory, file)).href);
+	return import(urlOfEntryPoint(directory, subpath));
 }
 
 export async function createMeshOf(directory: string): Promise<typeof createMesh> {

@@ -1,11 +1,13 @@
-// The example store of a release and the current one, in an upgrade and its rollback.
+// The example store of the release and the current one, in an upgrade and its rollback.
 
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { repository } from '../package/installed.ts';
 import { type ExampleStore, startExampleStore } from '../support/example-store.ts';
-import { describeReleases } from './release-build.ts';
-import { RELEASE_0_12_0 } from './releases.ts';
+import { release } from './release-build.ts';
 
+const { version } = JSON.parse(readFileSync(join(release, 'package.json'), 'utf8'));
 /** Enough for several batches. */
 const KEYS = Array.from({ length: 250 }, (_, i) => `key-${i}`);
 const valueFor = (key: string): string => key.padEnd(50_000, '.');
@@ -24,18 +26,13 @@ async function expectHandOver(from: ExampleStore, to: ExampleStore): Promise<voi
 	}
 }
 
-await describeReleases(
-	({ directory, version }) => {
-		it('hands the keys of its example store to the current one, and takes them back', {
-			timeout: 120_000,
-		}, async () => {
-			const old = await start(directory, 'old');
-			for (const key of KEYS) await fetch(`${old.url}/keys/${key}`, { method: 'PUT', body: valueFor(key) });
-			expect(old.running.stdout).toContain(version);
-			const current = await start(repository, 'current', old.seed);
-			await expectHandOver(old, current);
-			await expectHandOver(current, await start(directory, 'rolled-back', current.seed));
-		});
-	},
-	[RELEASE_0_12_0],
-);
+it('the release hands the keys of its example store to the current one, and takes them back', {
+	timeout: 120_000,
+}, async () => {
+	const old = await start(release, 'old');
+	for (const key of KEYS) await fetch(`${old.url}/keys/${key}`, { method: 'PUT', body: valueFor(key) });
+	expect(old.running.stdout).toContain(version);
+	const current = await start(repository, 'current', old.seed);
+	await expectHandOver(old, current);
+	await expectHandOver(current, await start(release, 'rolled-back', current.seed));
+});

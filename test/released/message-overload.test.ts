@@ -6,21 +6,17 @@ import type { Mesh, MeshOptions } from '../../src/mesh/index.ts';
 import { repository } from '../package/installed.ts';
 import { agree, at, start } from '../support/mesh.ts';
 import { createMeshOf } from './entry-points.ts';
-import { describeReleases } from './release-build.ts';
-import { LATER_RELEASES, RELEASE_0_1_0_B, RELEASES_WITH_CHANNELS, RELEASES_WITH_REGISTRIES } from './releases.ts';
+import { release } from './release-build.ts';
 
 const ENCRYPTED: MeshOptions = { label: 'prod', keys: [new Uint8Array(32).fill(7)] };
 const range = (length: number): number[] => Array.from({ length }, (_, i) => i);
 const never = (): Promise<never> => new Promise(() => undefined);
 
-async function startPair(
-	directory: string,
-	security: MeshOptions,
-): Promise<{ old: Mesh; current: Mesh; warnings: string[] }> {
+async function startPair(security: MeshOptions): Promise<{ old: Mesh; current: Mesh; warnings: string[] }> {
 	const options = { ...security, suspicionTimeoutMs: 30_000 };
 	const warnings: string[] = [];
 	const onWarning = ({ message }: { message: string }) => warnings.push(message);
-	const old = await start('old', options, await createMeshOf(directory));
+	const old = await start('old', options, await createMeshOf(release));
 	const current = await start('current', { ...options, seeds: [at(old)], onWarning }, await createMeshOf(repository));
 	await agree([old, current], 'current old');
 	return { old, current, warnings };
@@ -41,7 +37,7 @@ function record(receiver: Mesh, work: () => unknown): number[] {
 	return delivered;
 }
 
-/** Resolves to the numbers that were `told`. The second release drops what exceeds 1,024 messages in flight. */
+/** Resolves to the numbers that were `told`. */
 async function publishBursts(sender: Mesh, count: number): Promise<number[]> {
 	const told: number[] = [];
 	for (let first = 0; first < count; first += 1_000) {
@@ -61,67 +57,54 @@ async function exhaust(mesh: Mesh): Promise<void> {
 	while (!mesh.status.messages?.stalledTopics.length) await Promise.all(['row', 'row', 'other'].map(send));
 }
 
-await describeReleases(({ directory }) => {
-	it('has its requests answered behind messages that wait for a full topic', async () => {
-		const { old, current } = await startPair(directory, {});
-		const delivered = record(current, never);
-		current.handle('count', async () => delivered.length);
-		await Promise.all(range(1_024).map((i) => old.publish('row', `${i}`)));
-		for (const i of range(100)) void old.publish('row', `${i}`);
-		const replies = await Promise.all(range(900).map(() => old.request('current', 'count', '', { timeoutMs: 30_000 })));
-		expect(new Set(replies.map((reply) => reply.json()))).toEqual(new Set([1_124]));
-	});
+it('a released member has its requests answered behind messages that wait for a full topic', async () => {
+	const { old, current } = await startPair({});
+	const delivered = record(current, never);
+	current.handle('count', async () => delivered.length);
+	await Promise.all(range(1_024).map((i) => old.publish('row', `${i}`)));
+	for (const i of range(100)) void old.publish('row', `${i}`);
+	const replies = await Promise.all(range(900).map(() => old.request('current', 'count', '', { timeoutMs: 30_000 })));
+	expect(new Set(replies.map((reply) => reply.json()))).toEqual(new Set([1_124]));
+});
 
-	it('acknowledges to a current member only what its hung subscriber has got', async () => {
-		const { old, current } = await startPair(directory, {});
-		const delivered = record(old, never);
-		const told = await publishBursts(current, 2_000);
-		expect(told.length).toBeGreaterThanOrEqual(1_000);
-		expect(delivered).toEqual(expect.arrayContaining(told));
-	});
+it('a released member acknowledges to a current member only what its hung subscriber has got', async () => {
+	const { old, current } = await startPair({});
+	const delivered = record(old, never);
+	const told = await publishBursts(current, 2_000);
+	expect(told.length).toBeGreaterThanOrEqual(1_000);
+	expect(delivered).toEqual(expect.arrayContaining(told));
+});
 
-	it('gets all of 200 large replies from a current member', async () => {
-		const { old, current } = await startPair(directory, ENCRYPTED);
-		current.handle('page', () => new Uint8Array(262_144));
-		const replies = await Promise.all(range(200).map(() => old.request('current', 'page', '', { timeoutMs: 30_000 })));
-		expect(replies.map(({ bytes }) => bytes.length)).toEqual(range(200).map(() => 262_144));
-	});
-}, RELEASES_WITH_CHANNELS);
+it('a released member gets all of 200 large replies from a current member', async () => {
+	const { old, current } = await startPair(ENCRYPTED);
+	current.handle('page', () => new Uint8Array(262_144));
+	const replies = await Promise.all(range(200).map(() => old.request('current', 'page', '', { timeoutMs: 30_000 })));
+	expect(replies.map(({ bytes }) => bytes.length)).toEqual(range(200).map(() => 262_144));
+});
 
-await describeReleases(({ commit, directory }) => {
-	it('exchanges messages with a current member while the subscribers of both are slow', async () => {
-		const { old, current } = await startPair(directory, {});
-		// Beyond its own limit, the second release drops messages that it has acknowledged.
-		const isSlow = (mesh: Mesh): boolean => mesh === current || commit !== RELEASE_0_1_0_B.commit;
-		const delivered = [old, current].map((mesh) => record(mesh, () => (isSlow(mesh) ? setTimeout(200) : undefined)));
-		const told = await Promise.all([current, old].map((mesh) => publishBursts(mesh, 3_000)));
-		// The second release keeps no order.
-		if (commit === RELEASE_0_1_0_B.commit) for (const numbers of delivered) numbers.sort((a, b) => a - b);
-		expect([...told, ...delivered]).toEqual(range(4).map(() => range(3_000)));
-	});
+it('a released member exchanges messages with a current member while the subscribers of both are slow', async () => {
+	const { old, current } = await startPair({});
+	const delivered = [old, current].map((mesh) => record(mesh, () => setTimeout(200)));
+	const told = await Promise.all([current, old].map((mesh) => publishBursts(mesh, 3_000)));
+	expect([...told, ...delivered]).toEqual(range(4).map(() => range(3_000)));
+});
 
-	it('loses no message to a full topic, although it does not know why they wait', async () => {
-		const { old, current } = await startPair(directory, {});
-		const delivered = record(current, never);
-		expect(await publishBursts(old, 2_000)).toEqual(range(2_000));
-		// No other topic follows this message. Its wait is limited only for the releases that would let it expire.
-		if (!RELEASES_WITH_REGISTRIES.some((release) => release.commit === commit))
-			expect(await old.publish('row', '2000')).toEqual({ told: 1, of: 1 });
-		expect(delivered).toEqual(expect.arrayContaining(range(2_000)));
-	});
+it('a released member loses no message to a full topic', async () => {
+	const { old, current } = await startPair({});
+	const delivered = record(current, never);
+	expect(await publishBursts(old, 2_000)).toEqual(range(2_000));
+	expect(delivered).toEqual(expect.arrayContaining(range(2_000)));
+});
 
-	it('is never told of a message that a stalled topic has dropped, and can still use other topics', async () => {
-		const { old, current, warnings } = await startPair(directory, ENCRYPTED);
-		const delivered = record(current, never);
-		await exhaust(current);
-		const told = await publishBursts(old, 1_000);
-		expect(delivered.filter((i) => topicOf(i) === 'row')).toEqual([]);
-		expect(delivered).toEqual(expect.arrayContaining(told));
-		// Unacknowledged messages fill the second release's window, and those behind them expire unsent.
-		if (commit !== RELEASE_0_1_0_B.commit)
-			expect(delivered).toEqual(range(1_000).filter((i) => topicOf(i) === 'other'));
-		expect(warnings).toContainEqual(expect.stringMatching(/from old.* for "row"/));
-		expect(await old.publish('other', '-1')).toEqual({ told: 1, of: 1 });
-		expect(delivered).toContain(-1);
-	});
-}, LATER_RELEASES);
+it('a released member is never told of a message that a stalled topic has dropped, and can still use other topics', async () => {
+	const { old, current, warnings } = await startPair(ENCRYPTED);
+	const delivered = record(current, never);
+	await exhaust(current);
+	const told = await publishBursts(old, 1_000);
+	expect(delivered.filter((i) => topicOf(i) === 'row')).toEqual([]);
+	expect(delivered).toEqual(expect.arrayContaining(told));
+	expect(delivered).toEqual(range(1_000).filter((i) => topicOf(i) === 'other'));
+	expect(warnings).toContainEqual(expect.stringMatching(/from old.* for "row"/));
+	expect(await old.publish('other', '-1')).toEqual({ told: 1, of: 1 });
+	expect(delivered).toContain(-1);
+});

@@ -1,4 +1,4 @@
-// Messages while members change between a release and the current build.
+// Messages while members change between the release and the current build.
 
 import { expect, it } from 'vitest';
 import type { Mesh, MeshOptions } from '../../src/mesh/index.ts';
@@ -8,8 +8,7 @@ import { rotateUnderTraffic } from '../support/key-rotation.ts';
 import { agree, at, start } from '../support/mesh.ts';
 import { until } from '../support/until.ts';
 import { createMeshOf } from './entry-points.ts';
-import { describeReleases } from './release-build.ts';
-import { LATER_RELEASES, RELEASE_0_1_0_A, RELEASE_0_2_0, RELEASES_WITH_CHANNELS } from './releases.ts';
+import { release } from './release-build.ts';
 
 const [KEY, NEXT_KEY] = [new Uint8Array(32).fill(7), new Uint8Array(16).fill(8)];
 const CLEAR: MeshOptions = { suspicionTimeoutMs: 30_000 };
@@ -83,83 +82,62 @@ function expectNothingUnreadable(meshes: readonly Mesh[]): void {
 	expect(codes.filter((code) => /^(cannot-decrypt|truncated|too-large|bad-|unknown-type)/.test(code))).toEqual([]);
 }
 
-await describeReleases(({ directory }) => {
-	it.each(SECURITY)('passes messages %s through a rolling upgrade and a rollback', async (_, options) => {
-		const builds = { released: await createMeshOf(directory), current: await createMeshOf(repository) };
-		const meshes = new Map<string, Mesh>();
-		const run = async (name: string, build: keyof typeof builds): Promise<void> => {
-			const port = meshes.get(name)?.address.port ?? 0;
-			await meshes.get(name)?.leave();
-			meshes.delete(name);
-			meshes.set(name, await start(name, { ...options, port, seeds: [...meshes.values()].map(at) }, builds[build]));
-		};
-		for (const name of 'abc') await run(name, 'released');
-		await agree([...meshes.values()], 'a b c');
-		for (const build of ['current', 'released'] as const) {
-			for (const name of 'abc') {
-				const others = [...meshes.values()].filter((mesh) => mesh.name !== name);
-				await expectUndisturbed(others, () => run(name, build));
-				await agree([...meshes.values()], 'a b c');
-				await expectTraffic([...meshes.values()]);
-				expectNothingUnreadable([...meshes.values()]);
-			}
+it.each(SECURITY)('messages pass %s through a rolling upgrade and a rollback', async (_, options) => {
+	const builds = { released: await createMeshOf(release), current: await createMeshOf(repository) };
+	const meshes = new Map<string, Mesh>();
+	const run = async (name: string, build: keyof typeof builds): Promise<void> => {
+		const port = meshes.get(name)?.address.port ?? 0;
+		await meshes.get(name)?.leave();
+		meshes.delete(name);
+		meshes.set(name, await start(name, { ...options, port, seeds: [...meshes.values()].map(at) }, builds[build]));
+	};
+	for (const name of 'abc') await run(name, 'released');
+	await agree([...meshes.values()], 'a b c');
+	for (const build of ['current', 'released'] as const) {
+		for (const name of 'abc') {
+			const others = [...meshes.values()].filter((mesh) => mesh.name !== name);
+			await expectUndisturbed(others, () => run(name, build));
+			await agree([...meshes.values()], 'a b c');
+			await expectTraffic([...meshes.values()]);
+			expectNothingUnreadable([...meshes.values()]);
 		}
-	});
-}, LATER_RELEASES);
-
-await describeReleases(
-	({ directory }) => {
-		it.each(SECURITY)('has no messages, and does not disturb those of current members %s', async (_, options) => {
-			const old = await start('old', options, await createMeshOf(directory));
-			const a = await start('a', { ...options, seeds: [at(old)] });
-			const b = await start('b', { ...options, seeds: [at(old)] });
-			await agree([old, a, b], 'a b old');
-			await expectTraffic([a, b]);
-			await expect(a.request('old', 'fill')).rejects.toMatchObject({ code: 'MESH_NO_HANDLER' });
-			expect(old.status.counters.rejected).toEqual({});
-		});
-	},
-	[RELEASE_0_1_0_A],
-);
-
-await describeReleases(({ commit, directory }) => {
-	async function startPair(): Promise<{ old: Mesh; current: Mesh }> {
-		const old = await start('old', ENCRYPTED, await createMeshOf(directory));
-		const current = await start('current', { ...ENCRYPTED, seeds: [at(old)] }, await createMeshOf(repository));
-		await agree([old, current], 'current old');
-		return { old, current };
 	}
+});
 
-	it('shares links with a current member through a key rotation', async () => {
-		await rotateUnderTraffic(Object.values(await startPair()), KEY, NEXT_KEY);
-	});
+async function startPair(): Promise<{ old: Mesh; current: Mesh }> {
+	const old = await start('old', ENCRYPTED, await createMeshOf(release));
+	const current = await start('current', { ...ENCRYPTED, seeds: [at(old)] }, await createMeshOf(repository));
+	await agree([old, current], 'current old');
+	return { old, current };
+}
 
-	it('gets link keys only if it supports them, also while the view has the record of a predecessor', async () => {
-		const tap = frameTap();
-		const a = await start('a', { ...ENCRYPTED, transport: tap });
-		let b: Mesh | undefined;
-		for (const build of [repository, directory, repository]) {
-			// No leave, and no join until `a` has sent: its record is that of the previous process.
-			await b?.close();
-			await until('the links have closed', () => a.status.sizes.links === 0);
-			const isRestart = b !== undefined;
-			b = await start('b', { ...ENCRYPTED, port: b?.address.port ?? 0 }, await createMeshOf(build));
-			tap.protections.clear();
-			const early = isRestart ? a.send('b', 'early', new Uint8Array(100_000)) : undefined;
-			await b.join([at(a)]);
-			await Promise.all([early, agree([a, b], 'a b')]);
-			const expected = build === directory && commit === RELEASE_0_2_0.commit ? 'cluster key' : 'link key';
-			await until(`frames have a ${expected}`, () => expectTraffic([a, b!]).then(() => tap.protections.has(expected)));
-			if (expected === 'cluster key') expect([...tap.protections]).toEqual([expected]);
-			expectNothingUnreadable([a, b]);
-		}
-	});
+it('a released member shares links with a current member through a key rotation', async () => {
+	await rotateUnderTraffic(Object.values(await startPair()), KEY, NEXT_KEY);
+});
 
-	it.each(['old', 'current'] as const)('passes a message of 8 MiB and its echo from the %s member', async (name) => {
-		const pair = await startPair();
-		const receiver = name === 'old' ? pair.current : pair.old;
-		receiver.handle('echo', ({ bytes }) => bytes);
-		const data = Buffer.alloc(8 * 2 ** 20, 'abcdefg');
-		expect(data.equals((await pair[name].request(receiver.name, 'echo', data, PATIENT)).bytes)).toBe(true);
-	});
-}, RELEASES_WITH_CHANNELS);
+it('links have link keys with both builds, also while the view has the record of a predecessor', async () => {
+	const tap = frameTap();
+	const a = await start('a', { ...ENCRYPTED, transport: tap });
+	let b: Mesh | undefined;
+	for (const build of [repository, release, repository]) {
+		// No leave, and no join until `a` has sent: its record is that of the previous process.
+		await b?.close();
+		await until('the links have closed', () => a.status.sizes.links === 0);
+		const isRestart = b !== undefined;
+		b = await start('b', { ...ENCRYPTED, port: b?.address.port ?? 0 }, await createMeshOf(build));
+		tap.protections.clear();
+		const early = isRestart ? a.send('b', 'early', new Uint8Array(100_000)) : undefined;
+		await b.join([at(a)]);
+		await Promise.all([early, agree([a, b], 'a b')]);
+		await until('frames have a link key', () => expectTraffic([a, b!]).then(() => tap.protections.has('link key')));
+		expectNothingUnreadable([a, b]);
+	}
+});
+
+it.each(['old', 'current'] as const)('a message of 8 MiB and its echo pass from the %s member', async (name) => {
+	const pair = await startPair();
+	const receiver = name === 'old' ? pair.current : pair.old;
+	receiver.handle('echo', ({ bytes }) => bytes);
+	const data = Buffer.alloc(8 * 2 ** 20, 'abcdefg');
+	expect(data.equals((await pair[name].request(receiver.name, 'echo', data, PATIENT)).bytes)).toBe(true);
+});

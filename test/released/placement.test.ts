@@ -1,4 +1,4 @@
-// Keys are placed as in the releases, so that the members of a mixed cluster agree on every owner.
+// Keys are placed as in the release, so that the members of a mixed cluster agree on every owner.
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
@@ -7,8 +7,7 @@ import { createHashRing, type RingView } from '../../src/ring/index.ts';
 import { runCluster } from '../../src/testing/index.ts';
 import { converged } from '../support/simulated.ts';
 import { importEntryPoint } from './entry-points.ts';
-import { describeReleases } from './release-build.ts';
-import { RELEASE_0_2_0 } from './releases.ts';
+import { release } from './release-build.ts';
 
 const name = fc.oneof(
 	fc.nat(24).map((i) => `m${i}`),
@@ -29,57 +28,50 @@ const change = fc.record({ name, weight: fc.constantFrom(1, 1, 1, 0, 3, undefine
 const tags = fc.record({ role: fc.constantFrom('store', 'store', 'api'), zone: fc.constantFrom('a', 'a', 'b', 'c') });
 const member = fc.record({ name, tags, weight: fc.constantFrom(1, 1, 0, 2) });
 
-// Each later release has passed these tests, so one comparison covers them all.
-await describeReleases(
-	({ directory }) => {
-		it('a ring and its clones have the same owners after any changes', async () => {
-			const released = await importEntryPoint<{ createHashRing: typeof createHashRing }>(directory, '/ring');
-			const property = fc.property(fc.array(change, { maxLength: 40, size: 'max' }), keys, (changes, sample) => {
-				const placements = (create: typeof createHashRing): unknown[] => {
-					const ring = create();
-					const rings: RingView[] = [ring];
-					for (const { name, weight, isCloned } of changes) {
-						if (isCloned) rings.push(ring.clone());
-						if (weight === undefined) ring.remove(name);
-						else ring.add(name, weight);
-						ring.owner(name);
-					}
-					const owners = (each: RingView): unknown =>
-						sample.map((key) => COUNTS.map((count) => each.owners(key, count)));
-					return rings.map((each) => [each.size, each.fingerprint, sample.map((key) => each.owner(key)), owners(each)]);
-				};
-				expect(placements(createHashRing)).toEqual(placements(released.createHashRing));
-			});
-			fc.assert(property, { numRuns: 15 });
-		});
+it('a ring and its clones have the same owners after any changes', async () => {
+	const released = await importEntryPoint<{ createHashRing: typeof createHashRing }>(release, '/ring');
+	const property = fc.property(fc.array(change, { maxLength: 40, size: 'max' }), keys, (changes, sample) => {
+		const placements = (create: typeof createHashRing): unknown[] => {
+			const ring = create();
+			const rings: RingView[] = [ring];
+			for (const { name, weight, isCloned } of changes) {
+				if (isCloned) rings.push(ring.clone());
+				if (weight === undefined) ring.remove(name);
+				else ring.add(name, weight);
+				ring.owner(name);
+			}
+			const owners = (each: RingView): unknown => sample.map((key) => COUNTS.map((count) => each.owners(key, count)));
+			return rings.map((each) => [each.size, each.fingerprint, sample.map((key) => each.owner(key)), owners(each)]);
+		};
+		expect(placements(createHashRing)).toEqual(placements(released.createHashRing));
+	});
+	fc.assert(property, { numRuns: 15 });
+});
 
-		it('nodes route and place replicas alike, also around a suspect', async () => {
-			const released = await importEntryPoint<{ runCluster: typeof runCluster }>(directory, '/testing');
-			const members = fc.uniqueArray(member, { selector: ({ name }) => name, minLength: 2, maxLength: 7 });
-			const property = fc.asyncProperty(members, keys, async (options, sample) => {
-				const names = (group: Group): unknown[] =>
-					sample.map((key) => [
-						group.owns(key),
-						...COUNTS.map((count) => [group.route(key, count), group.replicas(key, count)].map(namesOf)),
-					]);
-				const placements = (run: typeof runCluster): Promise<unknown[]> =>
-					run({}, async (cluster) => {
-						for (const each of options) await cluster.start(each);
-						await converged(cluster);
-						const [mesh, other] = [cluster.nodes[0]!, cluster.nodes[1]!];
-						const groups = [mesh, mesh.group({ role: 'store' }), mesh.group({}, { spread: 'zone' })];
-						const before = groups.map((group) => [namesOf(group.members), names(group)]);
-						cluster.vanish(other.name);
-						await cluster.until(() => mesh.member(other.name)?.state === 'suspect');
-						return [before, groups.map(names)];
-					});
-				expect(await placements(runCluster)).toEqual(await placements(released.runCluster));
+it('nodes route and place replicas alike, also around a suspect', async () => {
+	const released = await importEntryPoint<{ runCluster: typeof runCluster }>(release, '/testing');
+	const members = fc.uniqueArray(member, { selector: ({ name }) => name, minLength: 2, maxLength: 7 });
+	const property = fc.asyncProperty(members, keys, async (options, sample) => {
+		const names = (group: Group): unknown[] =>
+			sample.map((key) => [
+				group.owns(key),
+				...COUNTS.map((count) => [group.route(key, count), group.replicas(key, count)].map(namesOf)),
+			]);
+		const placements = (run: typeof runCluster): Promise<unknown[]> =>
+			run({}, async (cluster) => {
+				for (const each of options) await cluster.start(each);
+				await converged(cluster);
+				const [mesh, other] = [cluster.nodes[0]!, cluster.nodes[1]!];
+				const groups = [mesh, mesh.group({ role: 'store' }), mesh.group({}, { spread: 'zone' })];
+				const before = groups.map((group) => [namesOf(group.members), names(group)]);
+				cluster.vanish(other.name);
+				await cluster.until(() => mesh.member(other.name)?.state === 'suspect');
+				return [before, groups.map(names)];
 			});
-			await fc.assert(property, { numRuns: 10 });
-		});
-	},
-	[RELEASE_0_2_0],
-);
+		expect(await placements(runCluster)).toEqual(await placements(released.runCluster));
+	});
+	await fc.assert(property, { numRuns: 10 });
+});
 
 function namesOf(members: Group['members']): string[] {
 	return members.map(({ name }) => name);

@@ -1,4 +1,4 @@
-// The PM2 recipe of a release, unchanged, while `pm2 reload` changes its library to the current one and back.
+// The PM2 recipe of the release, unchanged, while `pm2 reload` changes its library to the current one and back.
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,39 +12,34 @@ import { underKeepAliveLoad } from '../support/keep-alive.ts';
 import { startPm2, WORKERS } from '../support/pm2.ts';
 import { hasPackages } from '../support/test-packages.ts';
 import { until } from '../support/until.ts';
-import { describeReleases } from './release-build.ts';
-import { RELEASES_WITH_DRAIN } from './releases.ts';
+import { release } from './release-build.ts';
 
-await describeReleases(({ directory }) => {
-	it.runIf(hasPackages('the PM2 recipe', 'pm2'))(
-		'a reload to the current version and back fails no request',
-		async () => {
-			const project = mkdtempSync(join(tmpdir(), 'longbow-pm2-project-'));
-			onTestFinished(() => rmSync(project, { recursive: true }));
-			const [program, library] = [join(project, 'service.mjs'), join(project, 'node_modules/longbow-mesh')];
-			const recipe = readFileSync(join(directory, 'examples/recipes/pm2.ts'), 'utf8');
-			writeFileSync(program, transformSync(recipe, { loader: 'ts' }).code);
-			mkdirSync(join(project, 'node_modules'));
-			symlinkSync(directory, library);
-			// The oldest recipes close their channel to PM2 just before they exit. If PM2 collects metrics at that
-			// moment, it ends the worker with code 1, whichever version of the library runs.
-			const pm2 = await startPm2(program, { collectsMetrics: !recipe.includes('.disconnect()') });
-			const isComplete = async () => (await outcomeOf(pm2.url)).text.includes(`"members":${WORKERS}`);
-			await until('the workers form a cluster', isComplete, 60_000);
+it.runIf(hasPackages('the PM2 recipe', 'pm2'))(
+	'a reload to the current version and back fails no request',
+	async () => {
+		const project = mkdtempSync(join(tmpdir(), 'longbow-pm2-project-'));
+		onTestFinished(() => rmSync(project, { recursive: true }));
+		const [program, library] = [join(project, 'service.mjs'), join(project, 'node_modules/longbow-mesh')];
+		const recipe = readFileSync(join(release, 'examples/recipes/pm2.ts'), 'utf8');
+		writeFileSync(program, transformSync(recipe, { loader: 'ts' }).code);
+		mkdirSync(join(project, 'node_modules'));
+		symlinkSync(release, library);
+		const pm2 = await startPm2(program);
+		const isComplete = async () => (await outcomeOf(pm2.url)).text.includes(`"members":${WORKERS}`);
+		await until('the workers form a cluster', isComplete, 60_000);
 
-			const outcomes = await underKeepAliveLoad(
-				() => pm2.url,
-				async () => {
-					for (const version of [repository, directory]) {
-						rmSync(library);
-						symlinkSync(version, library);
-						await pm2.reload();
-					}
-				},
-			);
-			expect(failuresOf(outcomes)).toEqual({});
-			expect(new Set(outcomes.map(({ text }) => JSON.parse(text).by)).size).toBeGreaterThan(WORKERS);
-			await pm2.expectCleanExits();
-		},
-	);
-}, RELEASES_WITH_DRAIN);
+		const outcomes = await underKeepAliveLoad(
+			() => pm2.url,
+			async () => {
+				for (const version of [repository, release]) {
+					rmSync(library);
+					symlinkSync(version, library);
+					await pm2.reload();
+				}
+			},
+		);
+		expect(failuresOf(outcomes)).toEqual({});
+		expect(new Set(outcomes.map(({ text }) => JSON.parse(text).by)).size).toBeGreaterThan(WORKERS);
+		await pm2.expectCleanExits();
+	},
+);

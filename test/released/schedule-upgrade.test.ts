@@ -1,4 +1,4 @@
-// A rolling upgrade from each release with schedules, and the rollback, in simulated time.
+// A rolling upgrade from the release with schedules, and the rollback, in simulated time.
 
 import { describe, expect, it } from 'vitest';
 import type { ScheduledRun } from '../../src/mesh/index.ts';
@@ -7,8 +7,6 @@ import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import { addWorker } from '../api/job-seed.ts';
 import { releasedStartNode, rollBack } from '../api/released-node.ts';
 import { type Instance, NodeWorld } from '../api/world.ts';
-import { hasDrain, RELEASES_WITH_REGISTRIES } from './releases.ts';
-import { releasesOfSuite } from './selection.ts';
 
 const PERIOD_MS = 8_000;
 const NAMES = ['n0', 'n1', 'n2'];
@@ -45,9 +43,9 @@ class Service {
 	}
 }
 
-describe.each(releasesOfSuite(RELEASES_WITH_REGISTRIES))('an upgrade from $version and its rollback', (release) => {
+describe('an upgrade and its rollback', () => {
 	it.each([1, 2, 3, 4])('run each due time once, and no job beside itself: seed %i', async (seed) => {
-		const released = await releasedStartNode(release);
+		const released = await releasedStartNode();
 		await runCluster({ seed, onWarning: () => undefined }, async (cluster) => {
 			const world = new NodeWorld(cluster as SimCluster, seed);
 			const service = new Service();
@@ -68,8 +66,7 @@ describe.each(releasesOfSuite(RELEASES_WITH_REGISTRIES))('an upgrade from $versi
 				await cluster.sleep(PERIOD_MS);
 				for (const name of NAMES) await cluster.sleep(world.below(PERIOD_MS)).then(() => replace(name, isReleased));
 				await cluster.sleep(2 * PERIOD_MS - (cluster.now % PERIOD_MS) + 2_000);
-				const hasOutcomes = !isReleased || hasDrain(release);
-				expect(outcomes()).toEqual(hasOutcomes ? Array(NAMES.length * KEYS.length).fill('completed') : []);
+				expect(outcomes()).toEqual(Array(NAMES.length * KEYS.length).fill('completed'));
 			}
 			const first = Date.UTC(2026, 0, 1) + 2 * PERIOD_MS;
 			const all = Array.from({ length: Math.floor(cluster.now / PERIOD_MS) - 1 }, (_, i) => first + i * PERIOD_MS);
@@ -80,7 +77,7 @@ describe.each(releasesOfSuite(RELEASES_WITH_REGISTRIES))('an upgrade from $versi
 	});
 
 	it('show the run of the released member, and wait for it while that member is paused', async () => {
-		const released = await releasedStartNode(release);
+		const released = await releasedStartNode();
 		await runCluster({ onWarning: () => undefined }, async (cluster) => {
 			const world = new NodeWorld(cluster as SimCluster, 1);
 			for (const weight of [1, 0, 0]) await addWorker(world, { weight, suspicionTimeoutMs: 30_000 });
@@ -91,8 +88,7 @@ describe.each(releasesOfSuite(RELEASES_WITH_REGISTRIES))('an upgrade from $versi
 				mesh.schedule('k', 2_000, () => runners.push(name) && cluster.sleep(20_000));
 			await cluster.sleep(2_000);
 			const { mesh } = world.latest('n1');
-			const outcome = hasDrain(release) ? 'running' : 'unknown';
-			expect(mesh.status.jobs![0]!.schedule!.runs).toMatchObject([{ runner: 'n0', outcome }]);
+			expect(mesh.status.jobs![0]!.schedule!.runs).toMatchObject([{ runner: 'n0', outcome: 'running' }]);
 			await mesh.setWeight(1);
 			world.latest('n0').process.loop.pause();
 			await cluster.sleep(12_000);

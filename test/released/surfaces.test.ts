@@ -1,18 +1,12 @@
-// The current agent keeps the HTTP routes, metrics, Flight actions, commands, flags and exit codes of a release.
+// The current agent keeps the HTTP routes, metrics, Flight actions, commands, flags and exit codes of the release.
 
-import { join } from 'node:path';
 import { Client, credentials } from '@grpc/grpc-js';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { repository } from '../package/installed.ts';
 import type { AgentProcess } from '../support/agent-process.ts';
 import { cli } from '../support/cli.ts';
-import { hasPackages } from '../support/test-packages.ts';
 import { type MixedMesh, startMixedMesh } from './agents.ts';
 import { lostFields } from './lost-fields.ts';
-import { describeReleases } from './release-build.ts';
-import { losesLeaveAnswer } from './releases.ts';
-
-const NODE_22 = join(repository, 'test/tools/node_modules/node-22/bin/node');
+import { releaseBinary } from './release-build.ts';
 
 /** Query strings for the routes that take parameters. */
 const QUERIES: Readonly<Record<string, readonly string[]>> = {
@@ -34,88 +28,80 @@ const COMMANDS = [
 	'version',
 ];
 
-await describeReleases((release) => {
-	let mesh: MixedMesh;
-	beforeAll(async () => {
-		mesh = await startMixedMesh(release);
-	});
-	afterAll(() => mesh?.end());
+let mesh: MixedMesh;
+beforeAll(async () => {
+	mesh = await startMixedMesh();
+});
+afterAll(() => mesh?.end());
 
-	it('keeps every HTTP route, with its status, content type and fields', async () => {
-		const index = await (await fetch(`http://${mesh.released.metrics}/`)).text();
-		const paths = [...index.matchAll(/^ +(\/\S+)/gm)].map(([, path]) => path!);
-		expect(paths.length).toBeGreaterThan(10);
-		for (const path of paths.flatMap((each) => (QUERIES[each] ?? ['']).map((query) => each + query))) {
-			const [released, current] = await Promise.all([get(mesh.released, path), get(mesh.current, path)]);
-			expect([path, current.status, current.type]).toEqual([path, released.status, released.type]);
-			expect([path, lostFields(released.document, [current.document])]).toEqual([path, []]);
-		}
-	});
+it('keeps every HTTP route, with its status, content type and fields', async () => {
+	const index = await (await fetch(`http://${mesh.released.metrics}/`)).text();
+	const paths = [...index.matchAll(/^ +(\/\S+)/gm)].map(([, path]) => path!);
+	expect(paths.length).toBeGreaterThan(10);
+	for (const path of paths.flatMap((each) => (QUERIES[each] ?? ['']).map((query) => each + query))) {
+		const [released, current] = await Promise.all([get(mesh.released, path), get(mesh.current, path)]);
+		expect([path, current.status, current.type]).toEqual([path, released.status, released.type]);
+		expect([path, lostFields(released.document, [current.document])]).toEqual([path, []]);
+	}
+});
 
-	it('keeps every Prometheus series, with its type and labels', async () => {
-		const [released, current] = await Promise.all([seriesOf(mesh.released), seriesOf(mesh.current)]);
-		expect(released.length).toBeGreaterThan(50);
-		expect(released.filter((line) => !current.includes(line))).toEqual([]);
-	});
+it('keeps every Prometheus series, with its type and labels', async () => {
+	const [released, current] = await Promise.all([seriesOf(mesh.released), seriesOf(mesh.current)]);
+	expect(released.length).toBeGreaterThan(50);
+	expect(released.filter((line) => !current.includes(line))).toEqual([]);
+});
 
-	it('keeps every Flight action', async () => {
-		const [released, current] = await Promise.all([actionsOf(mesh.released), actionsOf(mesh.current)]);
-		expect(released).toContain('MeshStatus');
-		expect(current).toEqual(expect.arrayContaining([...released]));
-	});
+it('keeps every Flight action', async () => {
+	const [released, current] = await Promise.all([actionsOf(mesh.released), actionsOf(mesh.current)]);
+	expect(released).toContain('MeshStatus');
+	expect(current).toEqual(expect.arrayContaining([...released]));
+});
 
-	it.each(COMMANDS)('"%s" works from the released CLI to a current agent, and the reverse', async (line) => {
-		const ask = async ({ status }: AgentProcess, binary?: string) => {
-			const args = [...line.split(' '), '--json', '--addr', status];
-			const { code, out } = await cli(args, binary === undefined ? {} : { binary });
-			return { code, document: JSON.parse(out) };
-		};
-		const promised = await ask(mesh.released, release.binary);
-		for (const answer of [await ask(mesh.current, release.binary), await ask(mesh.released)]) {
-			expect(answer.code).toBe(promised.code);
-			expect(lostFields(promised.document, [answer.document])).toEqual([]);
-		}
-	});
+it.each(COMMANDS)('"%s" works from the released CLI to a current agent, and the reverse', async (line) => {
+	const ask = async ({ status }: AgentProcess, binary?: string) => {
+		const args = [...line.split(' '), '--json', '--addr', status];
+		const { code, out } = await cli(args, binary === undefined ? {} : { binary });
+		return { code, document: JSON.parse(out) };
+	};
+	const promised = await ask(mesh.released, releaseBinary);
+	for (const answer of [await ask(mesh.current, releaseBinary), await ask(mesh.released)]) {
+		expect(answer.code).toBe(promised.code);
+		expect(lostFields(promised.document, [answer.document])).toEqual([]);
+	}
+});
 
-	it.each([
-		['members --expect 9 --within 1ms', 1],
-		['members --addr 127.0.0.1:1', 1],
-		['why nobody', 1],
-		['members --state sick', 2],
-		['agent --gossip-port http', 2],
-		['xyzzy', 2],
-	])('"%s" keeps its exit code %i', async (line, code) => {
-		const [args, env] = [line.split(' '), { LONGBOW_ADDR: mesh.current.status }];
-		const results = await Promise.all([cli(args, { env, binary: release.binary }), cli(args, { env })]);
-		expect(results).toMatchObject([{ code }, { code }]);
-	});
+it.each([
+	['members --expect 9 --within 1ms', 1],
+	['members --addr 127.0.0.1:1', 1],
+	['why nobody', 1],
+	['members --state sick', 2],
+	['agent --gossip-port http', 2],
+	['xyzzy', 2],
+])('"%s" keeps its exit code %i', async (line, code) => {
+	const [args, env] = [line.split(' '), { LONGBOW_ADDR: mesh.current.status }];
+	const results = await Promise.all([cli(args, { env, binary: releaseBinary }), cli(args, { env })]);
+	expect(results).toMatchObject([{ code }, { code }]);
+});
 
-	it('keeps every command and flag', async () => {
-		const commands = [...(await help(release.binary)).matchAll(/^ {2}([a-z]+) {2,}\S/gm)].map(([, name]) => name!);
-		expect(commands).toContain('agent');
-		for (const command of commands) {
-			const [released, current] = await Promise.all([help(release.binary, command), help(undefined, command)]);
-			const flags = flagsOf(released);
-			expect(flags).toContain('--json');
-			expect([command, flags.filter((flag) => !flagsOf(current).includes(flag))]).toEqual([command, []]);
-		}
-	});
+it('keeps every command and flag', async () => {
+	const commands = [...(await help(releaseBinary)).matchAll(/^ {2}([a-z]+) {2,}\S/gm)].map(([, name]) => name!);
+	expect(commands).toContain('agent');
+	for (const command of commands) {
+		const [released, current] = await Promise.all([help(releaseBinary, command), help(undefined, command)]);
+		const flags = flagsOf(released);
+		expect(flags).toContain('--json');
+		expect([command, flags.filter((flag) => !flagsOf(current).includes(flag))]).toEqual([command, []]);
+	}
+});
 
-	it.runIf(!losesLeaveAnswer(release) || hasPackages(`"leave" with ${release.version}`, 'node-22'))(
-		'"leave" works from the current CLI to a released agent, and the reverse',
-		async () => {
-			const { released, current, end } = await startMixedMesh(
-				release,
-				losesLeaveAnswer(release) ? { node: NODE_22 } : {},
-			);
-			onTestFinished(end);
-			const leave = ({ status }: AgentProcess) => ['leave', '--yes', '--json', '--addr', status];
-			const first = await cli(leave(released));
-			const second = await cli(leave(current), { binary: release.binary });
-			expect([first.code, JSON.parse(first.out)]).toMatchObject([0, { of: 1 }]);
-			expect([second.code, second.err]).toEqual([0, '']);
-		},
-	);
+it('"leave" works from the current CLI to a released agent, and the reverse', async () => {
+	const { released, current, end } = await startMixedMesh();
+	onTestFinished(end);
+	const leave = ({ status }: AgentProcess) => ['leave', '--yes', '--json', '--addr', status];
+	const first = await cli(leave(released));
+	const second = await cli(leave(current), { binary: releaseBinary });
+	expect([first.code, JSON.parse(first.out)]).toMatchObject([0, { of: 1 }]);
+	expect([second.code, second.err]).toEqual([0, '']);
 });
 
 interface Answer {

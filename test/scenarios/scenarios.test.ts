@@ -2,8 +2,8 @@
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { parseScript, runScript } from '../../src/sim/index.ts';
-import { COMMANDS } from '../../src/sim/transcript/commands.ts';
+import { COMMANDS } from '../support/transcript/commands.ts';
+import { parseScript, runScript } from '../support/transcript/script.ts';
 
 const rewrite = process.env.LONGBOW_REWRITE === '1';
 const files = readdirSync(import.meta.dirname).filter((file) => file.endsWith('.txt'));

@@ -1,8 +1,9 @@
 // Simulations with random fault profiles from fixed seeds violate no invariant.
 
 import { expect, it } from 'vitest';
-import { caseLine, simulate } from '../../src/sim/index.ts';
+import { simulate } from '../../src/sim/index.ts';
 import { drawn } from '../support/drawn.ts';
+import { caseLine } from '../support/hunt.ts';
 
 const RUNS = 100;
 

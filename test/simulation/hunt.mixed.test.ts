@@ -1,7 +1,8 @@
 // A few runs with random fault profiles; drawn-runs.slow.test.ts has more. Each run is determined by its seed.
 import { describe, expect, it } from 'vitest';
-import { caseLine, hunt, type Observer, shrink, simulate, WEATHERS } from '../../src/sim/index.ts';
+import { type Observer, shrink, simulate, WEATHERS } from '../../src/sim/index.ts';
 import { drawn } from '../support/drawn.ts';
+import { caseLine, hunt } from '../support/hunt.ts';
 import { casesOfSuite, IS_SLOW_SUITE, slowIt } from '../support/slow.ts';
 import { mutatedSimulate } from './mutated.ts';
 

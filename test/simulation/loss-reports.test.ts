@@ -8,6 +8,7 @@ import { RecordedPacket } from '../support/recorded-packet.ts';
 /** A machine with this listener announces the latest version. */
 const NO_CHANNELS = {
 	batch: () => undefined,
+	detour: () => undefined,
 	hello: () => undefined,
 	sizes: { queuedMessages: 0, queuedBytes: 0, links: 0 },
 };

@@ -78,20 +78,6 @@ describe('a crashed process', () => {
 		}
 	});
 
-	it('is detected quickly although half of the members run the first release and cannot be witnesses', () => {
-		const took = seeds.map((seed) => {
-			const world = new MachineWorld({ seed });
-			const [first] = world.cluster(25) as [Host];
-			for (let i = 0; i < 25; i++) {
-				world.discover(world.add(`old${i}`, { extensionVersion: 1, deadOnRefusal: false }), [first]);
-			}
-			world.until(() => world.complete, 5_000, 'complete views');
-			world.run(5_000);
-			return timeToDeath(world, world.hosts.get('n1')!);
-		});
-		expect(took.sort((a, b) => a - b)[5]).toBeLessThan(SOON_MS);
-	});
-
 	it('the TCP reachability check of a new member is deferred while the node is busy', () => {
 		const world = settled(2);
 		const [busy, seed] = [...world.hosts.values()] as [Host, Host];

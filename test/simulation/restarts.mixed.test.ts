@@ -9,7 +9,6 @@ const restartsAt = ({ events }: Host): string[] =>
 
 describe.each([
 	['current nodes', {}],
-	['nodes of version 3', { extensionVersion: 3 }],
 	['memberlist peers', { extensions: false }],
 ])('among %s', (_, options) => {
 	function cluster(seed: number) {

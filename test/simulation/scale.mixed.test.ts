@@ -105,14 +105,6 @@ describe('members known from the start', () => {
 		cluster.run(10_000);
 		expect(events).toBe(0);
 	});
-
-	it('cannot be combined with a journal', () => {
-		const cluster = new Cluster({ seed: 3 });
-		const nothing = (): void => undefined;
-		const journal = { open: nothing, add: nothing, end: nothing };
-		expect(() => cluster.add('a', { known: new KnownMembers(), journal })).toThrow(/journal/);
-		expect(cluster.hosts.size).toBe(0);
-	});
 });
 
 describe('detection', () => {

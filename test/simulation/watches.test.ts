@@ -76,15 +76,3 @@ it('a member holds at most eight watches', () => {
 	}
 	expect(held.size).toBe(8);
 });
-
-it('a member without a process id is not watched, so it has the whole suspicion timeout to refute', () => {
-	const { cluster, hosts } = new MeasuredCluster({ nodes: 2 });
-	const old = cluster.add('old', { extensionVersion: 3 });
-	cluster.discover(old, hosts);
-	cluster.run(15_000);
-	cluster.kill(old);
-	cluster.run(5_000);
-	expect(hosts[0]!.machine.member('old')?.state).toBe('suspect');
-	cluster.run(1_000);
-	expect([hosts[0]!.machine.member('old')?.state, total(hosts, 'connectionsLost')]).toEqual(['dead', 0]);
-});

@@ -1,7 +1,8 @@
 // A time-limited search with new random seeds. Prints how to reproduce any invariant violation.
 import { randomInt } from 'node:crypto';
 import { expect, it } from 'vitest';
-import { caseLine, type Failure, hunt, reproduction, shrink } from '../../src/sim/index.ts';
+import { type Failure, shrink } from '../../src/sim/index.ts';
+import { caseLine, hunt, reproduction } from '../support/hunt.ts';
 
 const HUNT_MS = 20_000;
 const SHRINK_MS = 60_000;

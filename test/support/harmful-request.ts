@@ -1,10 +1,9 @@
 // Sends one request by key that ends or blocks each real process that gets it.
 
 import { once } from 'node:events';
-import { join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished } from 'vitest';
-import { entryPointsOf } from '../released/entry-points.ts';
+import { urlOfEntryPoint } from '../released/entry-points.ts';
 import { errorOf, KEY } from './key-owners.ts';
 import { at, start } from './mesh.ts';
 import { Running } from './running.ts';
@@ -19,7 +18,7 @@ const TIMINGS = { protocolPeriodMs: 200, ackTimeoutMs: 100, suspicionTimeoutMs: 
 /** The owners run the package in `directory`, and the caller runs the current source. */
 export async function checkHarmfulRequest(directory: string, harm: (typeof HARMS)[number]): Promise<void> {
 	const caller = await start('caller', { ...TIMINGS, weight: 0 });
-	const library = pathToFileURL(join(directory, entryPointsOf(directory).get('')!.default)).href;
+	const library = urlOfEntryPoint(directory);
 	const owners = OWNERS.map((name) => {
 		const argument = JSON.stringify({ library, options: { ...TIMINGS, name, seeds: [at(caller)] } });
 		const running = new Running(process.execPath, ['--max-old-space-size=64', PROGRAM, argument], { ipc: true });

@@ -37,7 +37,6 @@ export function testGroup(others: readonly string[], quorum?: number): TestGroup
 		ring: createHashRing(),
 		members,
 		peers,
-		schedulers: peers,
 		audience: peers,
 		get round() {
 			return round;

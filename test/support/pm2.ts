@@ -23,13 +23,10 @@ export interface Pm2 {
 
 interface Pm2Options {
 	readonly variables?: NodeJS.ProcessEnv;
-	/** Whether PM2 collects metrics inside each worker, as it does by default. */
-	readonly collectsMetrics?: boolean;
 }
 
-export async function startPm2(program: string, { variables, collectsMetrics = true }: Pm2Options = {}): Promise<Pm2> {
+export async function startPm2(program: string, { variables }: Pm2Options = {}): Promise<Pm2> {
 	const flags = /^pm2 start service\.js (.*)$/m.exec(read('docs/frameworks.md'))![1]!.split(' ');
-	if (!collectsMetrics) flags.push('--no-automation');
 	const home = mkdtempSync(join(tmpdir(), 'longbow-pm2-'));
 	const ports = { PORT: `${await freePort()}`, GOSSIP_PORT: `${await freePorts(2 * WORKERS)}` };
 	const env = { PATH: process.env.PATH, ...OFFLINE, PM2_HOME: home, ...ports, ...variables };

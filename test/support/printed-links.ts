@@ -1,9 +1,9 @@
-// The links into the manual that programs, charts and type declarations print, in this version or a released one.
+// The links into the manual that programs, charts and type declarations print, in this version or the previous release.
 
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** For each link, what the reader of the message looks for there. An entry stays for good once it is released. */
+/** For each link, what the reader of the message looks for there. An entry stays while either version prints it. */
 export const PRINTED_LINKS: Readonly<Record<string, RegExp>> = {
 	'docs/coming-from-serf.md': /bind/,
 	'docs/containers.md': /advertise/,
@@ -18,16 +18,8 @@ export const PRINTED_LINKS: Readonly<Record<string, RegExp>> = {
 	'docs/kubernetes.md#network-policy': /7946/,
 	'docs/kubernetes.md#several-releases': /release names must differ/,
 	'docs/large-clusters.md': /wmem_max/,
-	'docs/library.md#metrics-health-and-dashboard': /createHandler/,
 	'docs/longbow.md': /original/,
 	'docs/observability.md': /--addr/,
-	'docs/operating.md#coming-from-longbow': /original/,
-	'docs/operating.md#encrypt-a-running-cluster': /three rollouts/i,
-	'docs/operating.md#encryption': /keygen/,
-	'docs/operating.md#in-a-consul-pool': /tags/,
-	'docs/operating.md#network-policy': /7946/,
-	'docs/operating.md#stalls': /CPU limit/,
-	'docs/operating.md#tls-on-the-status-api': /certificate/,
 	'docs/options.md': /createMesh/,
 	'docs/protocol.md': /`lb`/,
 	'docs/reference.md': /LONGBOW_GOSSIP_PORT/,

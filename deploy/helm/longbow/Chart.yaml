@@ -3,8 +3,8 @@ apiVersion: v2
 name: longbow
 description: A longbow-mesh cluster, SWIM gossip membership and a consistent-hash ring, as a StatefulSet.
 type: application
-version: 0.16.0
-appVersion: "0.16.0"
+version: 0.17.0
+appVersion: "0.17.0"
 kubeVersion: ">=1.25.0-0"
 keywords: [swim, gossip, membership, failure-detection, serf, memberlist]
 annotations:

@@ -47,7 +47,7 @@ export class CutPaths {
 		const evidence = this.#of(name);
 		if (++evidence.timeouts < evidence.timeoutsNeeded) return;
 		const problem = `${name} answers other members, but not this node, so messages between the two fail`;
-		this.#report(name, `${problem}; a detour needs both, and a member that reaches both, on 0.6.0 or later`);
+		this.#report(name, `${problem}; a detour needs a member that reaches both`);
 	}
 
 	noteHelpedProbe(name: string): void {

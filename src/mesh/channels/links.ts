@@ -142,12 +142,7 @@ export class Links {
 	/** A dialer does not have the peer's nonce yet. */
 	#add(stream: StreamId, owner: LinkOwner, nonce: Uint8Array, peerNonce?: Uint8Array): Link {
 		const { port, security, runtime } = this.#parts;
-		const codec = new LinkCodec(
-			security,
-			() => port.supports(owner.name, owner.processId, 'linkKeys'),
-			nonce,
-			peerNonce,
-		);
+		const codec = new LinkCodec(security, () => port.processIdOf(owner.name) === owner.processId, nonce, peerNonce);
 		const isDialed = !peerNonce;
 		const usedAt = runtime.clock.now();
 		const link = { stream, owner, codec, isDialed, isConnected: !isDialed, isEstablished: false, usedAt };

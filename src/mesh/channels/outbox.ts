@@ -39,7 +39,7 @@ export class Outbox {
 		const bytesMax = this.#isFull && !isControl ? this.#longest().outgoing.bytes / 2 : Number.POSITIVE_INFINITY;
 		let hasBacklog = false;
 		for (const recipient of to) {
-			const channel = isControl && recipient.hasFlowControl ? recipient.control : recipient;
+			const channel = isControl && recipient.isIdentified ? recipient.control : recipient;
 			const { outgoing } = channel;
 			if (isCounted && !channel.isLocal) {
 				this.queuedMessages++;

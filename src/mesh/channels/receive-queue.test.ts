@@ -14,7 +14,7 @@ it('lets a reply pass a waiting request, but not a one-way message', () => {
 	const records = [Kind.request, Kind.oneWay, Kind.reply].map((kind) => allocateRecord(kind, 0));
 	queue.add({ offset: 0, data: Buffer.concat(records) });
 	const nextKind = (holdsRequests: boolean): Kind | undefined => {
-		const record = queue.next(OPEN, { name: 'a', hasFlowControl: true, holdsRequests });
+		const record = queue.next(OPEN, { name: 'a', isIdentified: true, holdsRequests });
 		return record && kindOf(record);
 	};
 	expect([nextKind(true), nextKind(true)]).toEqual([Kind.reply, undefined]);

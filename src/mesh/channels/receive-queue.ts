@@ -13,7 +13,7 @@ type Segment = Pick<Batch, 'offset' | 'data'>;
 /** The channel that a queue belongs to. */
 interface Owner {
 	readonly name: string;
-	readonly hasFlowControl: boolean;
+	readonly isIdentified: boolean;
 	readonly holdsRequests: boolean;
 }
 
@@ -142,9 +142,8 @@ export class ReceiveQueue {
 			return this.#takeWaiting();
 		for (let kind = this.nextKind; kind !== undefined; kind = this.nextKind) {
 			const { isWaiting } = this;
-			// A request of an older sender must not wait. That sender gives the request up once it has been read, so `skipTo`
-			// would discard it.
-			if (isWaiting && kind === Kind.request && !owner.hasFlowControl) return this.#takeWaiting();
+			// A request of an unidentified sender must not wait, because that sender is not told of the wait.
+			if (isWaiting && kind === Kind.request && !owner.isIdentified) return this.#takeWaiting();
 			const waits = isWaiting ? rulesOf(kind).canWait : this.#holdsFirst(this.#chunks, kind, gate, owner);
 			// If memory is short, the record stays unread. The window then blocks all further records of the sender.
 			this.#isHeld = waits && this.#inbox.isShort;
@@ -157,9 +156,8 @@ export class ReceiveQueue {
 			this.#moveTo(this.#position + record.length);
 			if (!waits) return record;
 			this.#patience.noteWaiting(kind === Kind.oneWay ? gate.topicOf(record) : undefined, this.lastAt, !isWaiting);
-			// Limits the wait, because an older sender lets its messages expire even while this node holds them back on
-			// purpose.
-			if (!owner.hasFlowControl) this.#patience.limit(this.#position);
+			// Limits the wait, because an unidentified sender is not told of it, and lets its messages expire.
+			if (!owner.isIdentified) this.#patience.limit(this.#position);
 			this.#addWaiting(record);
 		}
 		return undefined;

@@ -80,6 +80,6 @@ export class Relay {
 
 	#route(name: string): Route | undefined {
 		const { port } = this.#parts;
-		return name === port.name ? undefined : port.route(name, 'detours');
+		return name === port.name ? undefined : port.route(name);
 	}
 }

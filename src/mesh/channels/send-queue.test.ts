@@ -9,7 +9,7 @@ import { SendQueue } from './send-queue.ts';
 function newQueue(): { queue: SendQueue; outcomes: Outcome[] } {
 	const outcomes: Outcome[] = [];
 	const settle = (_: unknown, outcome: Outcome): void => void outcomes.push(outcome);
-	return { queue: new SendQueue({ isLocal: false, hasFlowControl: true, settle }, 0), outcomes };
+	return { queue: new SendQueue({ isLocal: false, isIdentified: true, settle }, 0), outcomes };
 }
 
 const recordOf = (kind: Kind, bytes: number): Notice => new Notice(allocateRecord(kind, bytes), () => undefined);

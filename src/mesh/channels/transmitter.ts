@@ -33,7 +33,7 @@ export interface TransmitterHost {
 /** The channel that a transmitter works for. */
 interface Sender extends LinkOwner {
 	readonly isLocal: boolean;
-	readonly hasFlowControl: boolean;
+	readonly isIdentified: boolean;
 	readonly outgoing: SendQueue;
 	readonly incoming: ReceiveQueue;
 	readonly acks: Acknowledgements;
@@ -115,7 +115,7 @@ export class Transmitter {
 
 	get #flags(): number {
 		const { incoming } = this.#channel;
-		const isHolding = incoming.isHolding && this.#channel.hasFlowControl;
+		const isHolding = incoming.isHolding && this.#channel.isIdentified;
 		return (incoming.hasGap ? BatchFlag.gap : 0) | (isHolding ? BatchFlag.holding : 0);
 	}
 
@@ -173,7 +173,7 @@ export class Transmitter {
 	/** Encodes a batch with the next `length` bytes of the stream. */
 	#next(headroom: number, length: number): Uint8Array {
 		const { outgoing, incoming, acks } = this.#channel;
-		const isUnhurried = this.carrier && outgoing.urgentEnd <= outgoing.read && this.#channel.hasFlowControl;
+		const isUnhurried = this.carrier && outgoing.urgentEnd <= outgoing.read && this.#channel.isIdentified;
 		const flags = (this.isPollDue ? BatchFlag.poll : isUnhurried ? BatchFlag.unhurried : 0) | this.#flags;
 		const batch = this.#encode(headroom, flags, outgoing.sent, length);
 		outgoing.sent += length;

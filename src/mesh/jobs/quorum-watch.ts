@@ -26,14 +26,13 @@ export class QuorumWatch {
 
 	/** Returns when to call it again. */
 	survey(now: Instant, tasks: readonly Task[], schedules: readonly Task[]): Instant {
-		const { peers, schedulers } = this.#context;
 		const voted = tasks.filter(({ quorum }) => quorum);
-		this.#warnOfOlder(peers, voted, {
+		this.#warnOfOutsiders(voted, {
 			code: 'MESH_QUORUM_UNSAFE',
 			before: 'cannot vote, and may run',
 			after: ' without a quorum',
 		});
-		this.#warnOfOlder(schedulers, schedules, {
+		this.#warnOfOutsiders(schedules, {
 			code: 'MESH_SCHEDULE_UNSUPPORTED',
 			before: 'cannot run or record the due times of',
 			after: ', so the other members do',
@@ -41,16 +40,14 @@ export class QuorumWatch {
 		return this.#warnOfSize(now, voted);
 	}
 
-	#warnOfOlder(capable: ReadonlySet<string>, jobs: readonly Task[], { code, before, after }: Report): void {
-		const { members, scope } = this.#context;
-		if (jobs.length === 0 || capable.size === members.length) this.#reported.delete(code);
+	/** Members without channels, such as Serf agents, take no part. */
+	#warnOfOutsiders(jobs: readonly Task[], { code, before, after }: Report): void {
+		const { members, peers, scope } = this.#context;
+		if (jobs.length === 0 || peers.size === members.length) this.#reported.delete(code);
 		else if (!this.#reported.has(code)) {
 			this.#reported.add(code);
-			const older = namesText(members.map(({ name }) => name).filter((name) => !capable.has(name)));
-			scope.warn(
-				code,
-				`${older} ${before} ${jobsText(jobs)}${after}; upgrade these members, or use a group without them`,
-			);
+			const others = namesText(members.map(({ name }) => name).filter((name) => !peers.has(name)));
+			scope.warn(code, `${others} ${before} ${jobsText(jobs)}${after}; use a group without these members`);
 		}
 	}
 

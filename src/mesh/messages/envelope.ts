@@ -45,7 +45,7 @@ export interface LossReport {
 	count: number;
 	topic: string;
 	reason: LossReason;
-	/** Whether the process may also have lost messages with other topics. Always true from earlier releases. */
+	/** Whether the process may also have lost messages with other topics. */
 	isMixed: boolean;
 	/** Whether the process may also have lost messages of other senders. */
 	hasOtherSenders: boolean;
@@ -57,7 +57,7 @@ export interface LossReport {
 let lastEncoded = { topic: '', bytes: EMPTY };
 let lastDecoded = lastEncoded;
 
-/** A request if it has an id, otherwise a one-way message. `headers` are only for recipients that support them. */
+/** A request if it has an id, otherwise a one-way message. */
 export function encodeMessage(topic: string, data: Uint8Array, requestId?: number, headers?: Uint8Array): Uint8Array {
 	if (topic !== lastEncoded.topic) lastEncoded = { topic, bytes: utf8(topic) };
 	const name = lastEncoded.bytes;
@@ -109,27 +109,24 @@ function readTopic(bytes: Uint8Array, at: number): string {
 	return lastDecoded.topic;
 }
 
-/** `withCode`: whether the recipient supports the codes of handlers. */
-export function encodeReply(requestId: number, reply: Reply, withCode = false): Uint8Array {
+export function encodeReply(requestId: number, reply: Reply): Uint8Array {
 	const isError = reply instanceof MeshError;
-	const data = isError ? errorBytes(reply, withCode) : reply;
+	const data = isError ? errorBytes(reply) : reply;
 	const record = allocateRecord(Kind.reply, REQUEST_ID_BYTES + 1 + data.length);
 	const at = RECORD_HEADER_BYTES + REQUEST_ID_BYTES;
 	writeUint32(record, RECORD_HEADER_BYTES, requestId);
-	record[at] = isError ? statusOf(reply, withCode) : 0;
+	record[at] = isError ? statusOf(reply) : 0;
 	record.set(data, at + 1);
 	return record;
 }
 
-function statusOf({ code, handlerCode }: MeshError, withCode: boolean): number {
-	return withCode && handlerCode !== undefined
-		? CODED_STATUS
-		: Math.max(1, (STATUS as readonly string[]).indexOf(code));
+function statusOf({ code, handlerCode }: MeshError): number {
+	return handlerCode !== undefined ? CODED_STATUS : Math.max(1, (STATUS as readonly string[]).indexOf(code));
 }
 
-function errorBytes(error: MeshError, withCode: boolean): Uint8Array {
+function errorBytes(error: MeshError): Uint8Array {
 	const message = textStart(errorText(error), ERROR_LENGTH_MAX);
-	return utf8(statusOf(error, withCode) === CODED_STATUS ? JSON.stringify([error.handlerCode, message]) : message);
+	return utf8(statusOf(error) === CODED_STATUS ? JSON.stringify([error.handlerCode, message]) : message);
 }
 
 /** A malformed text is still a failure of the handler. */

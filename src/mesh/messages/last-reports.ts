@@ -1,7 +1,7 @@
 // The last step before a node announces its leave: it reports what it has lost, or asks other members to report it.
 
 import { plural } from '../../status/index.ts';
-import { Kind, supports } from '../../swim/index.ts';
+import { Kind } from '../../swim/index.ts';
 import type { Channel } from '../channels/channel.ts';
 import { Notice } from '../channels/outgoing.ts';
 import { kindOf, RECORD_HEADER_BYTES } from '../channels/record.ts';
@@ -62,9 +62,9 @@ export class LastReports {
 	 */
 	async #handOver(names: ReadonlySet<string>): Promise<boolean> {
 		if (names.size === 0) return false;
-		const { machine, channelHub, others } = this.#parts;
+		const { channelHub, others } = this.#parts;
 		const helpers = [...others()]
-			.filter((name) => !names.has(name) && supports(machine.member(name)!, 'lossRelays'))
+			.filter((name) => !names.has(name))
 			.flatMap((name) => channelHub.channels.to(name) ?? []);
 		if (helpers.length === 0) return false;
 		let isAcknowledged = false;

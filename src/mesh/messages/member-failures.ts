@@ -2,7 +2,7 @@
 
 import { MeshError, meshError } from '../api/errors.ts';
 
-/** A reply carries only a code and a text, and all releases send this text. Never change it. */
+/** A reply carries only a code and a text, and members of 0.16.0 send and expect this text. Never change it. */
 const LEAVING_TEXT = 'the member is leaving';
 
 const failures = new WeakSet<MeshError>();

@@ -158,7 +158,7 @@ export class MissedEvents {
 	#noteAbsence(): void {
 		const { scope, members } = this.#parts;
 		this.emit(undefined);
-		if (members().every((member) => supports(member, 'flowControl'))) return;
+		if (members().every((member) => supports(member, 'channels'))) return;
 		// The others do not report what they publish until the refutation reaches them.
 		this.#cancelRepeat?.();
 		this.#cancelRepeat = scope.after(REFUTED_MS, () => this.emit(undefined));

@@ -45,7 +45,6 @@ it('sends a query again to members that have not acknowledged it', async () => {
 		isForAll: true,
 		timeoutMs: 10_000,
 		onReply,
-		onError: vi.fn(),
 	});
 	await vi.waitFor(() => expect([sent, answers]).toEqual([[3], ['b', 'c']]), 10_000).finally(end);
 });

@@ -2,7 +2,7 @@
 
 import { inspect } from 'node:util';
 import type { RegistryStatus } from '../../status/index.ts';
-import { excerpt, Kind, type Memberlist, supports } from '../../swim/index.ts';
+import { excerpt, Kind, type Memberlist } from '../../swim/index.ts';
 import { meshError } from '../api/errors.ts';
 import type { ListenerOptions } from '../api/registration.ts';
 import type { Registry, RegistryChange, RegistryEntry, RegistryHandle } from '../api/registry.ts';
@@ -51,7 +51,6 @@ export class OpenRegistry implements Registry {
 			report: (before, after) => reporter.add(this.#listeners, before, after),
 			follow: (member) => this.follow(member),
 			warnUnsynced: (member) => this.#warnUnsynced(member),
-			checksRoom: (member) => supports(machine.member(member) ?? { tags: {} }, 'registryRoom'),
 		};
 		this.reset();
 	}
@@ -127,7 +126,7 @@ export class OpenRegistry implements Registry {
 	follow(name: string, hasEnded = false): boolean {
 		const { machine, channelHub } = this.#parts;
 		const route = hasEnded || name === machine.config.name ? undefined : channelHub.channels.port.route(name);
-		const isPeer = route !== undefined && supports(machine.member(name)!, 'registries');
+		const isPeer = route !== undefined;
 		const processId = route?.processId;
 		const known = this.peers.get(name);
 		const hasRestarted = processId !== undefined && processId !== (known?.processId ?? processId);

@@ -20,7 +20,6 @@ function keysAfter(indexes: readonly number[]): string[] {
 		send: async (_, header) => void sent.push(header),
 		report: () => undefined,
 		follow: () => true,
-		checksRoom: () => true,
 		warnUnsynced: () => undefined,
 	};
 	const peer = new Peer(host, 'b');

@@ -28,7 +28,6 @@ export interface PeerHost {
 	/** Compares the peer with the member's record, and returns whether that has a process id. */
 	follow(name: string): boolean;
 	warnUnsynced(name: string): void;
-	checksRoom(name: string): boolean;
 }
 
 export class Peer {
@@ -113,9 +112,9 @@ export class Peer {
 	}
 
 	#open(): Promise<void> {
-		const { read, held, checksRoom } = this.#host;
+		const { read, held } = this.#host;
 		const header = { type: 'open', session: this.#session, read } as const;
-		if (!this.#cancelRetry || !checksRoom(this.name)) return this.#send(header);
+		if (!this.#cancelRetry) return this.#send(header);
 		return this.#send({ ...header, room: Math.max(0, REGISTRY_LIMITS.heldBytes - held.bytes + this.#heldBytes) });
 	}
 

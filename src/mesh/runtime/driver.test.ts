@@ -18,7 +18,6 @@ function packet(byte: number): NetworkOutput & Input {
 
 /** Records its inputs and returns `outputs`. A timeout clears `deadline`. */
 class Puppet implements Machine {
-	readonly messages = [];
 	deadline = FOREVER;
 	readonly inputs: string[] = [];
 	outputs: (input: Input) => Output[] = () => [];
@@ -43,7 +42,6 @@ function drive(machine: Puppet, publish: (driver: Driver) => void = () => undefi
 		receiver,
 		runtime: createSystemRuntime(),
 		note: (output) => said.push(output.type),
-		noteMessage: (output) => said.push(output.type),
 		publish: () => publish(driver),
 	});
 	return { driver, said };

@@ -1,8 +1,7 @@
 // Sends a ping over TCP, like memberlist's fallback probe, and reports how it failed.
 
 import { connect } from 'node:net';
-import { type Address, type StreamHandler, utf8, WireError } from '../../swim/index.ts';
-import type { MemberlistCodec } from '../../wire/index.ts';
+import { type Address, type Codec, type StreamHandler, utf8, WireError } from '../../swim/index.ts';
 
 /**
  * `answered`: ack received. `refused`: no process listens, or a firewall refuses. `unreachable`: no connection in time,
@@ -11,7 +10,7 @@ import type { MemberlistCodec } from '../../wire/index.ts';
 export type StreamAnswer = 'answered' | 'refused' | 'unreachable' | 'silent' | 'hung-up';
 
 /** Never rejects. An empty name pings any member at the address. */
-export function pingStream(codec: MemberlistCodec, to: Address, name: string, waitMs: number): Promise<StreamAnswer> {
+export function pingStream(codec: Codec, to: Address, name: string, waitMs: number): Promise<StreamAnswer> {
 	return new Promise((resolve) => {
 		let connected = false;
 		const socket = connect({ host: to.host, port: to.port });

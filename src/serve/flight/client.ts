@@ -83,21 +83,6 @@ export async function callAction(
 	}
 }
 
-/** The answers of a streaming action over a separate connection; see `FlightClient.follow`. */
-export async function* followAction(
-	address: string,
-	type: string,
-	body: object | undefined,
-	options: CallActionOptions & Secured,
-): AsyncGenerator<unknown, void, undefined> {
-	const client = new FlightClient(address, options.tls);
-	try {
-		yield* client.follow(type, body, options);
-	} finally {
-		client.close();
-	}
-}
-
 function parsed(type: string, message: Buffer): unknown {
 	try {
 		return JSON.parse(new TextDecoder().decode(decodeResult(message)));

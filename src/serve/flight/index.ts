@@ -1,4 +1,4 @@
 // flight: the client of the Arrow Flight status API.
-export { callAction, FlightClient, followAction } from './client.ts';
+export { callAction, FlightClient } from './client.ts';
 export { type ClientTls, expectedName, withTlsTrouble } from './client-tls.ts';
 export { type Addresses, addressesOf, type Dialing, dialing, isLocalhost, portOf } from './dialing.ts';

@@ -1,6 +1,7 @@
 // Checks that equal views have equal rings, and that every key has a live owner.
 
-import { createRingFollower, type RingFollower, WEIGHT_TAG } from '../../ring/index.ts';
+import { createRingFollower, type RingFollower } from '../../ring/index.ts';
+import { WEIGHT_TAG } from '../../swim/index.ts';
 import type { SimHost } from '../host.ts';
 import type { CheckerKind, Trial } from './checker.ts';
 

@@ -190,7 +190,7 @@ function notAlive(snapshot: LiveSnapshot, context: VerdictContext): Verdict | un
 	};
 }
 
-/** The released kinds are a closed set, and a failed service or path is closest to a failed member. */
+/** The documented kinds are a closed set, and a failed service or path is closest to a failed member. */
 function aliveBut({ counts }: LiveSnapshot['mesh'], text: string, detail: readonly Part[]): Verdict {
 	const line: Part[] = [`All ${countText(counts.alive)} are alive, but `, { text, tone: 'suspect' }, '.'];
 	return { kind: 'not-alive', line, detail };

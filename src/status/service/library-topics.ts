@@ -1,6 +1,6 @@
 // Recognizes the topics and registries that the library itself uses, so that views can say what they are.
 
-/** Jobs, registries and drain use no topics. Earlier releases use a subset of these. */
+/** Jobs, registries and drain use no topics. */
 const TITLES: readonly (readonly [topic: RegExp, title: string])[] = [
 	[/^longbow-mesh\/counters\/(.*)/, 'rate limit $1'],
 	[/^longbow-mesh\/copies\/(.*)/, 'rate limit $1 (copies)'],

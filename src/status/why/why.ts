@@ -70,7 +70,7 @@ export interface Observer {
 	readonly probes: number;
 	/** Probes without any answer. */
 	readonly probesFailed: number;
-	/** Probes that were answered only through a helper or on TCP. Absent before 0.5.0. */
+	/** Probes that were answered only through a helper or on TCP. */
 	readonly probesIndirect?: number;
 }
 

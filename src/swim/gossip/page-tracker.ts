@@ -7,8 +7,7 @@ import { BUCKETS, bucketOf, hasBucket, isEmptyBucket } from '../state/view-diges
 export const RESPONSE_PACKETS = 3;
 /**
  * A request is repeated up to this many times if its response has a gap, which suggests a lost page. This is enough for
- * a packet loss of 20 %. The number is limited because a gap can also be real: a peer skips a record that fits no page,
- * and a peer before 0.10.0 marks the buckets of members that it is cut off from, but does not send their records.
+ * a packet loss of 20 %. The number is limited because a gap can also be real: a peer skips a record that fits no page.
  */
 const REPEATS_MAX = 6;
 

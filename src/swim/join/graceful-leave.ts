@@ -54,7 +54,7 @@ export class GracefulLeave {
 		if (this.#startedAt === undefined) return;
 		if (!this.#announcement) {
 			const broadcastsSent =
-				context.outbox.queue.userMessages === 0 ||
+				(context.outbox.queue.userMessages === 0 && !context.observer.isBroadcasting?.()) ||
 				context.now - this.#startedAt >= LAST_BROADCASTS_MS ||
 				context.table.live <= 1;
 			if (!broadcastsSent) {

@@ -8,12 +8,12 @@ import type { Ack } from '../message.ts';
 import { IdentityPool } from '../state/identity.ts';
 import { OlderMember } from './older-member.ts';
 
-/** This node has `lb` 11, and knows one other member. */
+/** This node has `lb` 12, and knows one other member. */
 function beside(lb: string) {
 	const context = testContext(0);
 	const { table } = context;
 	const identities = new IdentityPool(decodeTags, 4);
-	for (const [i, each] of ['11', lb].entries())
+	for (const [i, each] of ['12', lb].entries())
 		table.insert(identities.identity(recordOf(i, { meta: encodeTags({ lb: each }) })), 1, State.alive, 0);
 	const contact = vi.fn();
 	const search = new OlderMember(context, { contact, isIdle: () => true });
@@ -52,12 +52,12 @@ it('needs no list from an older member that has the same digest', () => {
 });
 
 it('waits for a member whose record is old, even if it is no seed', () => {
-	expect(beside('10').search.candidates(() => false)).toHaveLength(1);
+	expect(beside('4').search.candidates(() => false)).toHaveLength(1);
 	expect(beside('11').search.candidates(() => false)).toHaveLength(0);
 });
 
-it('takes a member of an earlier release for older, and sends it nothing', () => {
-	const { context, search, address } = beside('10');
+it('takes a member without channels for older, and sends it nothing', () => {
+	const { context, search, address } = beside('4');
 	search.noteJoin(address, true, []);
 	expect([search.isFound, context.outbox.outputs]).toEqual([true, []]);
 });

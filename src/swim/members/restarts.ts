@@ -49,7 +49,7 @@ export class Restarts {
 		this.#sendRecord(slot, processId);
 	}
 
-	/** Requests the id from the member itself if an older node or a memberlist peer has dropped it. */
+	/** Requests the id from the member itself if a memberlist peer has dropped it. */
 	requestId(slot: Slot): void {
 		const { table, selfIdentity } = this.#context;
 		if (table.identity(slot).processId === undefined && selfIdentity.processId !== undefined && table.isLive(slot))
@@ -63,7 +63,7 @@ export class Restarts {
 	#sendRecord(slot: Slot, processId: number): void {
 		const { table, codec, outbox } = this.#context;
 		const identity = table.identity(slot);
-		if (!supports(identity, 'processIds')) return;
+		if (!supports(identity, 'rules')) return;
 		outbox.sendUpdate(identity.address, codec.alive({ ...identity, processId }, table.payloadIncarnation[slot]!));
 	}
 }

@@ -66,7 +66,7 @@ export class Degradation {
 
 	/** Adds a report in front of a ping, unless there is neither loss nor a mark. */
 	report(packet: PacketWriter, target: Identity): void {
-		if ((this.#loss.own === 0 && this.#marks.size === 0) || !supports(target, 'degradedMembers')) return;
+		if ((this.#loss.own === 0 && this.#marks.size === 0) || !supports(target, 'channels')) return;
 		const marks = this.#marksToSend();
 		if (this.#loss.own > 0 || marks.length > 0) this.#write(packet, false, marks, PING_BYTES);
 	}
@@ -93,7 +93,7 @@ export class Degradation {
 	}
 
 	get #isOn(): boolean {
-		return supports(this.#context.selfIdentity, 'degradedMembers');
+		return supports(this.#context.selfIdentity, 'channels');
 	}
 
 	/** Updates which members the table lists as degraded. */
@@ -119,7 +119,7 @@ export class Degradation {
 		const { table } = this.#context;
 		let count = 0;
 		for (let slot = 0; slot < table.slots; slot++)
-			if (table.isLive(slot) && supports(table.identity(slot), 'degradedMembers')) count++;
+			if (table.isLive(slot) && supports(table.identity(slot), 'channels')) count++;
 		return count;
 	}
 
@@ -139,7 +139,7 @@ export class Degradation {
 	}
 
 	#write(packet: PacketWriter, isReply: boolean, marks: readonly DegradedMark[], reservedBytes: number): void {
-		const encoded = this.#context.codec.lossReport?.({ isReply, lossPercent: this.#loss.own, marks });
-		if (encoded && encoded.length + reservedBytes <= packet.room) packet.message(encoded);
+		const encoded = this.#context.codec.lossReport({ isReply, lossPercent: this.#loss.own, marks });
+		if (encoded.length + reservedBytes <= packet.room) packet.message(encoded);
 	}
 }

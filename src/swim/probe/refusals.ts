@@ -87,7 +87,7 @@ export class Refusals {
 	#ask(probe: Probe, helpers: readonly Helper[]): void {
 		const { codec, outbox } = this.#context;
 		for (const helper of helpers) {
-			if (!supports(helper.identity, 'witnesses')) continue;
+			if (!supports(helper.identity, 'rules')) continue;
 			helper.dialed = 'asked';
 			const packet = codec.packet();
 			packet.dialRequest(probe.seqNo, probe.target);
@@ -107,7 +107,7 @@ export class Refusals {
 	#mayWitness(slot: Slot, probe: Probe): boolean {
 		const { table, self } = this.#context;
 		if (slot === self || slot === probe.slot || !this.#context.canHelp(slot)) return false;
-		return supports(table.identity(slot), 'witnesses') && !probe.helpers.some((helper) => helper.slot === slot);
+		return supports(table.identity(slot), 'rules') && !probe.helpers.some((helper) => helper.slot === slot);
 	}
 
 	#appliesTo({ target }: Probe): boolean {

@@ -46,10 +46,10 @@ export interface Counters {
 	busyProbes: number;
 	/** Finished probes by answer. */
 	readonly probeAnswers: Record<ProbeAnswer, number>;
-	/** Round trips of direct acks: count per bucket of {@link RTT_BOUNDS_MS}, and their sum in milliseconds. */
+	/** Round trips of direct acks: count per bucket of their Prometheus histogram, and their sum in milliseconds. */
 	readonly rtt: { readonly classes: Uint32Array; sumMs: number };
 	// X17: beacons.
-	/** Ages of beacons at their first arrival: count per bucket of {@link PROPAGATION_BOUNDS_MS}, and their sum. */
+	/** Ages of beacons at their first arrival: count per bucket of their Prometheus histogram, and their sum. */
 	readonly propagation: { readonly classes: Uint32Array; sumMs: number };
 	readonly traffic: Readonly<Record<Traffic, TrafficCounters>>;
 	/** First transmissions of member updates; `updatesResent` counts retransmissions. */

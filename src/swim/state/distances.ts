@@ -1,8 +1,7 @@
 // Timeouts that follow the measured round trip to a member. The configured values are the floor (X24: distance).
 
 import type { Config } from '../config.ts';
-import type { Instant, Member } from '../member.ts';
-import { supports } from '../versions.ts';
+import type { Instant } from '../member.ts';
 import { type MemberTable, NO_SLOT, type Slot } from './member-table.ts';
 
 /** The largest distance, in ack timeouts. */
@@ -15,11 +14,6 @@ const HELPER = 1.25;
 const NACK_AFTER = 0.8;
 /** Number of recent distances from which that of an unmeasured member is estimated. */
 const RECENT = 16;
-
-/** Whether the member runs an earlier release, which suspects members that are farther than its ack timeout. */
-export function hasFixedTimeouts(member: Member): boolean {
-	return member.own && !supports(member, 'distance');
-}
 
 /** The ack timeout for a member with this steady round trip. */
 export function adaptedTimeoutMs(ackTimeoutMs: number, rttMs: number): number {

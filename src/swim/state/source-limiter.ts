@@ -11,9 +11,6 @@ export interface RejectedSource {
 	readonly refused: number;
 }
 
-/** @deprecated The name before 0.2; use {@link RejectedSource}. */
-export type RefusedSource = RejectedSource;
-
 interface Source {
 	rejected: number;
 	/** Invalid packets since `second`. */

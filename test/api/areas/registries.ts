@@ -23,7 +23,7 @@ export class RegistryArea implements Area {
 
 	async started(instance: Instance): Promise<void> {
 		const world = this.#world;
-		if (!supports(instance.mesh.self, 'registries')) return;
+		if (!supports(instance.mesh.self, 'channels')) return;
 		this.#countRecords(instance);
 		if (world.chance(0.1)) return;
 		if (world.chance(0.3)) await instance.process.sleep(world.below(2_000));

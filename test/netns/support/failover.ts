@@ -1,10 +1,9 @@
 // Lets the owners of keys fail in each way, while a caller of the current build keeps sending them requests by key.
 
-import { join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished } from 'vitest';
 import { repository } from '../../package/installed.ts';
-import { entryPointsOf } from '../../released/entry-points.ts';
+import { urlOfEntryPoint } from '../../released/entry-points.ts';
 import { Running } from '../../support/running.ts';
 import { type Host, Network } from './namespaces.ts';
 
@@ -53,7 +52,7 @@ export async function checkFailover(directory: string): Promise<string> {
 	const [callerHost, ...hosts] = network.hosts as [Host, ...Host[]];
 	const hostOf = (name: string): Host => hosts[OWNERS.indexOf(name)]!;
 	const start = ({ namespace }: Host, from: string, role: { name: string; owners?: number }): Running => {
-		const library = pathToFileURL(join(from, entryPointsOf(from).get('')!.default)).href;
+		const library = urlOfEntryPoint(from);
 		const argument = JSON.stringify({ ...role, library, seed: `${callerHost.address}:7946` });
 		const args = ['netns', 'exec', namespace, process.execPath, PROGRAM, argument];
 		return new Running('ip', args, { title: role.name, ipc: true });

@@ -3,7 +3,7 @@
 import { weightOf } from '../../../ring/index.ts';
 import type { DueTimeCounts } from '../../../status/index.ts';
 import type { Instant } from '../../../swim/index.ts';
-import { type GroupContext, isLiveWith, votesNeeded } from '../context.ts';
+import { type GroupContext, isLivePeer, votesNeeded } from '../context.ts';
 import type { Leases } from '../leases.ts';
 import { type JobMessage, LEASE_MS, NOTES_MAX, POLL_MS } from '../protocol.ts';
 import { notReady, type Wait } from '../reports.ts';
@@ -140,10 +140,10 @@ export class Attempts {
 	}
 
 	#attempt(step: Step, schedule: Schedule, backlog: Backlog): void {
-		const { name, schedulers, isDraining } = this.#context;
+		const { name, peers, isDraining } = this.#context;
 		if (schedule.entry.runningDueAt !== undefined) {
 			this.#retry(step, schedule, { reason: 'overrun', detail: 'the previous run on this node has not ended' });
-		} else if (isDraining || !schedulers.has(name) || weightOf(this.#context.member(name)!) === 0) {
+		} else if (isDraining || !peers.has(name) || weightOf(this.#context.member(name)!) === 0) {
 			// A node that is draining, outside the group or without weight does not claim due times. It queries the members
 			// instead, because it may have missed the claim of another member.
 			this.#parts.exchange.query(schedule);
@@ -189,7 +189,7 @@ export class Attempts {
 		const { ledger, exchange } = this.#parts;
 		this.#claiming.delete(schedule);
 		const silent = possibleRunners(schedule.entry).find(
-			(name) => !claim.responders.has(name) && isLiveWith(this.#context, name, 'schedules'),
+			(name) => !claim.responders.has(name) && isLivePeer(this.#context, name),
 		);
 		const wait = silent === undefined ? this.#obstacle(step, claim) : unresponsive(silent);
 		if (wait?.reason === 'clock') ledger.warnOfClock(`${wait.detail}, so this node does not run its schedules`);
@@ -257,7 +257,7 @@ export class Attempts {
 		if (!backlog) return;
 		const delayMs = Math.min(POLL_MS * 2 ** backlog.failures++, RETRY_MS_MAX) * (0.5 + jitter);
 		backlog.retryAt = now + delayMs;
-		backlog.standInAt = Math.max(backlog.standInAt, now + (delayMs * this.#context.schedulers.size) / 5);
+		backlog.standInAt = Math.max(backlog.standInAt, now + (delayMs * this.#context.peers.size) / 5);
 		backlog.wait = wait;
 	}
 }

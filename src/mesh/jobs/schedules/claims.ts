@@ -103,13 +103,13 @@ export class Claims {
 		if (claims.length === 0) return;
 		const context = this.#context;
 		const schedules = claims.map(({ schedule }) => schedule);
-		const pending = new Set([...context.schedulers, ...schedules.flatMap(({ entry }) => possibleRunners(entry))]);
+		const pending = new Set([...context.peers, ...schedules.flatMap(({ entry }) => possibleRunners(entry))]);
 		pending.delete(context.name);
 		const rows = claims.map(({ schedule, dueAt }) => rowOf(schedule.entry, dueAt));
 		const notes = schedules.map(({ entry }) => this.#ledger.note(entry, 'reserve'));
 		void context.send(pending, 'reserve', schedules, { rows, notes });
 		const byId = new Map(claims.map((claim) => [claim.schedule.id, claim]));
-		const round = { claims: byId, voters: context.schedulers, pending, responses: 1, polls: 0, pollAt: now + POLL_MS };
+		const round = { claims: byId, voters: context.peers, pending, responses: 1, polls: 0, pollAt: now + POLL_MS };
 		this.#rounds.set(context.round, round);
 		context.wakeAt(now);
 	}

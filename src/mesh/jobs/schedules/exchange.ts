@@ -1,6 +1,6 @@
 // Keeps the other members up to date on the schedules of one group, in one message of each type for each step.
 
-import { type GroupContext, isLiveWith } from '../context.ts';
+import type { GroupContext } from '../context.ts';
 import type { JobMessage, Row } from '../protocol.ts';
 import { type Ledger, rowOf } from './ledger.ts';
 import type { Schedule } from './schedule.ts';
@@ -49,16 +49,14 @@ export class Exchange {
 
 	/** Sends the queued messages. A member that is new to this node gets `all` schedules. */
 	flush(all: ReadonlyMap<string, Schedule>): void {
-		const context = this.#context;
-		const { audience } = context;
+		const { audience } = this.#context;
 		const known = [...audience].filter((name) => this.#synced.has(name));
 		const others = [...audience].filter((name) => !this.#synced.has(name));
 		const updates = [...this.#updates].filter((each) => !this.#settled.has(each) && !this.#queries.has(each));
-		const informed = known.filter((name) => isLiveWith(context, name, 'outcomes'));
 		this.#send(audience, 'settle', [...this.#settled.keys()], [...this.#settled.values()]);
 		this.#send(known, 'sync', [...this.#queries]);
 		if (others.length > 0) this.#send(others, 'sync', [...all.values()]);
-		this.#send(informed, 'synced', updates);
+		this.#send(known, 'synced', updates);
 		this.#synced = audience;
 		this.#settled.clear();
 		this.#queries.clear();

@@ -16,10 +16,7 @@ export class History {
 		return run?.isActive ? run : undefined;
 	}
 
-	/**
-	 * The runs whose outcome has yet to be reported. This excludes the runs of version 0.3.0, which reports no outcomes:
-	 * they count as completed when they start.
-	 */
+	/** The runs whose outcome has yet to be reported. */
 	get awaited(): Run[] {
 		const after = Math.max(this.result?.dueAt ?? 0, this.lost);
 		return this.runs.filter(({ dueAt, runner, outcome }) => dueAt > after && runner && outcome === 'unknown');
@@ -82,7 +79,7 @@ function supersedes(a: Run, b: Run): boolean {
 /**
  * Ranks how much is known of a run: 0 nothing, 1 its runner, 2 that its process has ended without an outcome, 3 its
  * outcome, 4 that it was aborted and has ended, 5 that it has never started, 6 that its function has returned.
- * So an unstarted run outranks its copy from an older member, which lacks that field, but not a run across a partition.
+ * So a run that has returned across a partition outranks an unstarted one.
  */
 function stageOf({ runner, outcome, isActive, durationMs, unstarted }: Run): number {
 	if (runner === undefined) return 0;

@@ -71,13 +71,6 @@ describe('the end of a claim', () => {
 		expect(entry.history.runs[0]).toEqual({ dueAt: row.last, outcome: 'unknown' });
 	});
 
-	it('counts as a completed run if its release reports no outcomes', () => {
-		const { entry, receive } = testLedger();
-		receive('settle', { ...KNOWN, last: 30, dueAt: 30 });
-		expect(entry.history.unfinished).toEqual({ dueAt: 30, runner: 'b', outcome: 'unknown', isActive: true });
-		expect(entry.history.result).toEqual({ dueAt: 30 });
-	});
-
 	it('is not taken for the run of a later due time', () => {
 		const { entry, receive } = testLedger();
 		receive('settle', { ...KNOWN, last: 10, dueAt: 10 });
@@ -96,9 +89,9 @@ describe('a sync', () => {
 	const runs = [completed(20), completed(10)];
 	const note: Note = { runs, plan: PLAN };
 
-	it.each<[string, Row, Note | undefined]>([
+	it.each<[string, Row, Note]>([
 		['a later start of the schedule', { ...KNOWN, since: 6 }, note],
-		['an earlier due time, from an earlier release', { ...KNOWN, last: 10 }, undefined],
+		['an earlier due time', { ...KNOWN, last: 10 }, note],
 		['no plan', KNOWN, { runs }],
 		['an obsolete plan', KNOWN, { runs, plan: { ...PLAN, after: 10 } }],
 		['the plan of an earlier registration', KNOWN, { runs, plan: { ...PLAN, dueAt: 40, registeredAt: 1 } }],
@@ -111,7 +104,6 @@ describe('a sync', () => {
 	it('gets no response if it lacks nothing', () => {
 		const { receive } = testLedger(note);
 		expect(receive('sync', KNOWN, note)).toBeUndefined();
-		expect(receive('sync', KNOWN)).toBeUndefined();
 	});
 
 	it.each<[string, number, Row, Note]>([

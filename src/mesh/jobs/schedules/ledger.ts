@@ -51,14 +51,10 @@ export interface Moment {
 	readonly wall: number;
 }
 
-/** The part of a message that concerns one schedule. An earlier release sends no note. */
+/** The part of a message that concerns one schedule. */
 interface Item {
 	readonly id: string;
 	readonly row: Row;
-	readonly note: Note | undefined;
-}
-
-interface ResponseItem extends Item {
 	readonly note: Note;
 }
 
@@ -195,7 +191,7 @@ export class Ledger {
 	/** Merges a message about schedules into the ledger, and returns the response if it needs one. */
 	receive(from: Process, { type, ids, rows = [], notes }: JobMessage): LedgerResponse | undefined {
 		const at = momentOf(this.#scope);
-		const items = rows.map((row, i): Item => ({ id: ids[i]!, row, note: notes?.[i] }));
+		const items = rows.map((row, i): Item => ({ id: ids[i]!, row, note: notes?.[i] ?? {} }));
 		switch (type) {
 			case 'sync':
 				return responseOf('synced', items, (item) => this.#receiveSync(at, item));
@@ -220,16 +216,16 @@ export class Ledger {
 	}
 
 	/** Responds only if this node knows more than the sender, or has to report that it lacks the schedule. */
-	#receiveSync(at: Moment, item: Item): ResponseItem | undefined {
+	#receiveSync(at: Moment, item: Item): Item | undefined {
 		const { id, note } = item;
 		const entry = this.merge(at, id, item.row, note);
 		const row = rowOf(entry);
 		if (this.#isAheadOf(entry, item, 'sync')) return { id, row, note: this.note(entry, 'sync', note) };
-		return note && !entry.onChange ? { id, row, note: presence(entry) } : undefined;
+		return entry.onChange ? undefined : { id, row, note: presence(entry) };
 	}
 
 	/** Responds with the verdict on the claim, and with a full note if this node knows more than the claimant. */
-	#receiveReserve(at: Moment, from: Process, item: Item): ResponseItem {
+	#receiveReserve(at: Moment, from: Process, item: Item): Item {
 		const { id, note } = item;
 		const entry = this.merge(at, id, item.row, note);
 		const isAhead = this.#isAheadOf(entry, item, 'reserve');
@@ -247,7 +243,6 @@ export class Ledger {
 		const entry = this.merge(at, id, row, note);
 		this.settle(entry, from);
 		const hasSucceeded = dueAt > 0 && dueAt === entry.last;
-		if (hasSucceeded && !note) noteOlderRun(entry, from.name);
 		if (!hasSucceeded && entry.last > previousLast) entry.expired = entry.last;
 	}
 
@@ -267,7 +262,6 @@ export class Ledger {
 	/** Whether this node knows something that the request lacks. */
 	#isAheadOf(entry: Entry, { row, note }: Item, type: 'sync' | 'reserve'): boolean {
 		if (entry.since < row.since || entry.last > row.last) return true;
-		if (!note) return false;
 		const plan = type === 'sync' ? planOf(entry) : undefined;
 		const isReplanned = plan !== undefined && (plan.after !== note.plan?.after || plan.dueAt !== note.plan.dueAt);
 		return isReplanned || entry.history.isAheadOf(note, this.#runsIn(entry, type, note));
@@ -315,7 +309,7 @@ export class Ledger {
 function responseOf(
 	type: 'synced' | 'reserved',
 	requests: readonly Item[],
-	respond: (request: Item) => ResponseItem | undefined,
+	respond: (request: Item) => Item | undefined,
 ): LedgerResponse | undefined {
 	const items = requests.map(respond).filter((item) => item !== undefined);
 	if (items.length === 0) return undefined;
@@ -329,15 +323,6 @@ function responseOf(
 
 function presence({ onChange }: Entry): Note {
 	return onChange ? {} : { isAbsent: true };
-}
-
-/**
- * Records a run of an earlier release, and counts it as completed. Such a release never reports the end of a run, so
- * the schedule would otherwise stay down after a failure, however many of these runs succeed.
- */
-function noteOlderRun({ history, last: dueAt }: Entry, runner: string): void {
-	history.add({ dueAt, runner, outcome: 'unknown', isActive: true });
-	history.conclude({ dueAt });
 }
 
 function isSame(a: Process, b: Process): boolean {

@@ -2,7 +2,7 @@
 // Every member notices such a run. They wait for different times, and the first that warns informs the others.
 
 import type { Instant } from '../../../swim/index.ts';
-import { type GroupContext, isLiveWith } from '../context.ts';
+import { type GroupContext, isLivePeer } from '../context.ts';
 import { keyText, type Report } from '../reports.ts';
 import type { Exchange } from './exchange.ts';
 import type { Schedule } from './schedule.ts';
@@ -10,7 +10,7 @@ import type { Schedule } from './schedule.ts';
 const NEVER = Number.POSITIVE_INFINITY;
 /** Time for a response from a member that knows the outcome, or has warned already. */
 const QUERY_MS = 2_000;
-/** Each member waits this much longer than the previous one, which may run an older release or have failed too. */
+/** Each member waits this much longer than the previous one, which may have failed too. */
 const TURN_MS = 5_000;
 
 /** A run without an outcome. It is kept here because, with a short period, the history drops it before the warning. */
@@ -68,13 +68,13 @@ export class LostRuns {
 		if (isRemoved || dueAt <= history.lost) return false;
 		const listed = history.runAt(dueAt);
 		if (listed) return listed.outcome === 'unknown';
-		return reportAt < NEVER || !isLiveWith(this.#context, runner, 'outcomes');
+		return reportAt < NEVER || !isLivePeer(this.#context, runner);
 	}
 
 	/** Sets the time of the warning if the runner is gone, or cancels it if the runner has returned from a partition. */
 	#time(now: Instant, schedule: Schedule, run: Awaited): void {
 		const context = this.#context;
-		const isRunning = schedule.entry.history.runAt(run.dueAt)?.isActive && isLiveWith(context, run.runner, 'outcomes');
+		const isRunning = schedule.entry.history.runAt(run.dueAt)?.isActive && isLivePeer(context, run.runner);
 		if (isRunning) run.reportAt = NEVER;
 		// A node that has not joined does not know the members yet, so every runner would seem to be gone.
 		else if (run.reportAt === NEVER && context.mayRun) {
@@ -90,11 +90,11 @@ export class LostRuns {
 	 * weight come last, and so does a restarted runner, which may be in a crash loop.
 	 */
 	#rank({ key, absentees }: Schedule, runner: string): number {
-		const { ring, schedulers, name } = this.#context;
+		const { ring, peers, name } = this.#context;
 		const order = ring
 			.owners(key, ring.size)
-			.filter((each) => each !== runner && schedulers.has(each) && !absentees.has(each));
-		const rest = [...schedulers].filter((each) => !order.includes(each) && !absentees.has(each)).sort();
+			.filter((each) => each !== runner && peers.has(each) && !absentees.has(each));
+		const rest = [...peers].filter((each) => !order.includes(each) && !absentees.has(each)).sort();
 		return [...order, ...rest, name].indexOf(name);
 	}
 

@@ -73,10 +73,10 @@ export class Schedules implements ScheduleKeeper {
 
 	/** Updates the owners of the schedules. Called when keys may have moved or quorums have changed. */
 	followRing(): void {
-		const { held, schedulers, mayRun, scope } = this.context;
+		const { held, peers, mayRun, scope } = this.context;
 		if (!mayRun) this.#lostRuns.survey(scope.runtime.clock.now());
 		for (const schedule of this.all.values()) {
-			for (const name of schedule.absentees) if (!schedulers.has(name)) schedule.absentees.delete(name);
+			for (const name of schedule.absentees) if (!peers.has(name)) schedule.absentees.delete(name);
 			schedule.assign(this.#ownerOf(schedule));
 			if (schedule.backlog || held.has(schedule)) this.#changed.add(schedule);
 		}
@@ -147,18 +147,17 @@ export class Schedules implements ScheduleKeeper {
 	}
 
 	#gap(schedule: Schedule): Wait | undefined {
-		return gapOf(this.context, schedule, this.context.schedulers);
+		return gapOf(this.context, schedule, this.context.peers);
 	}
 
 	/**
-	 * The first member on the ring that supports schedules and has registered this one. If none has registered it, the
-	 * first that supports schedules.
+	 * The first peer on the ring that has registered this schedule. If none has registered it, the first peer.
 	 */
 	#ownerOf({ key, absentees }: Schedule): string | undefined {
-		const { ring, schedulers } = this.context;
+		const { ring, peers } = this.context;
 		const owner = ring.owner(key);
-		if (owner === undefined || (schedulers.has(owner) && !absentees.has(owner))) return owner;
-		const candidates = ring.owners(key, ring.size).filter((name) => schedulers.has(name));
+		if (owner === undefined || (peers.has(owner) && !absentees.has(owner))) return owner;
+		const candidates = ring.owners(key, ring.size).filter((name) => peers.has(name));
 		return candidates.find((name) => !absentees.has(name)) ?? candidates[0];
 	}
 

@@ -2,7 +2,7 @@
 
 import type { DueTimeOutcome, JobStatus, RunStatus, ScheduleStatus } from '../../../status/index.ts';
 import type { Instant } from '../../../swim/index.ts';
-import { type GroupContext, isLiveWith } from '../context.ts';
+import { type GroupContext, isLivePeer } from '../context.ts';
 import type { Run } from '../notes.ts';
 import type { Wait } from '../reports.ts';
 import { active, type Condition, taskStatus, waiting } from '../status.ts';
@@ -27,7 +27,7 @@ function dueTimes(context: GroupContext, { entry, nextDueAt, counts }: Schedule)
 }
 
 function runStatus(context: GroupContext, { dueAt, runner, outcome, isActive, durationMs, merged }: Run): RunStatus {
-	const isRunning = outcome === 'unknown' && isActive && runner && isLiveWith(context, runner, 'outcomes');
+	const isRunning = outcome === 'unknown' && isActive && runner && isLivePeer(context, runner);
 	return {
 		dueAt: new Date(dueAt).toISOString(),
 		runner: runner ?? null,

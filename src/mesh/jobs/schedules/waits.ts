@@ -2,7 +2,7 @@
 
 import { jobAdvice } from '../../../status/index.ts';
 import type { Instant } from '../../../swim/index.ts';
-import { type GroupContext, isLiveWith, isShutDown } from '../context.ts';
+import { type GroupContext, isLivePeer, isShutDown } from '../context.ts';
 import { gapOf } from '../gaps.ts';
 import { IDLE_MS, notRunning, type Report, type Wait } from '../reports.ts';
 import { AHEAD_MS, type Moment } from './ledger.ts';
@@ -33,19 +33,16 @@ export function reportBacklog(context: GroupContext, schedule: Schedule, backlog
 	if (problem === 'outage' && schedule.outage.reportedSince !== undefined) backlog.reported = problem;
 	if (wait && at.now >= reportAt && backlog.reported !== problem) {
 		backlog.reported = problem;
-		const cause = gapOf(context, schedule, context.schedulers) ?? wait;
+		const cause = gapOf(context, schedule, context.peers) ?? wait;
 		context.report(schedule, problem === 'overrun' ? overrun(wait) : notRunning(cause));
 	}
 	return reportAt;
 }
 
-/**
- * Defined if the due time waits for a previous run. This ignores the runs of earlier releases, which do not announce
- * their end; only the response to a claim shows that such a run continues.
- */
+/** Defined if the due time waits for a previous run. */
 function previousRun(context: GroupContext, { entry }: Schedule): Wait | undefined {
 	const { runner, outcome } = entry.history.unfinished ?? {};
-	if (runner === undefined || !isLiveWith(context, runner, 'outcomes')) return undefined;
+	if (runner === undefined || !isLivePeer(context, runner)) return undefined;
 	if (context.member(runner)?.state === 'suspect') return unresponsive(runner);
 	const where = runner === context.name ? 'this node' : runner;
 	return outcome === 'aborted'

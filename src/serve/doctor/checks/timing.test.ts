@@ -11,7 +11,7 @@ import { checkTiming, judgeTiming, type Timing } from './timing.ts';
 const DEFAULTS = { ackTimeoutMs: 100, protocolPeriodMs: 200, suspicionTimeoutMs: 5_000 };
 
 function timing(rttMs: number, fields: Partial<Timing> = {}): Timing {
-	return { rttsMs: [rttMs, rttMs], suspicions: 0, refuted: 0, lost: 0, isLosing: false, adapts: false, ...fields };
+	return { rttsMs: [rttMs, rttMs], suspicions: 0, refuted: 0, lost: 0, isLosing: false, ...fields };
 }
 
 function judge(...args: Parameters<typeof judgeTiming>): CheckReport {
@@ -49,30 +49,30 @@ describe('the timing check', () => {
 	});
 
 	it('proposes no timeouts if this node is busy, but names its event loop', () => {
-		const found = judge(timing(3_800, { adapts: true, busy: 'this node is busy' }), DEFAULTS);
+		const found = judge(timing(3_800, { busy: 'this node is busy' }), DEFAULTS);
 		expect(found).toMatchObject({ result: 'warn', text: 'this node is busy; rtt p99 3.8s' });
 		expect(found.try).toEqual(['longbow-mesh doctor --only clock']);
 	});
 
 	it('needs no tuning for round trips that the timeouts follow', () => {
-		expect(judge(timing(300, { adapts: true }), DEFAULTS)).toMatchObject({
+		expect(judge(timing(300), DEFAULTS)).toMatchObject({
 			result: 'pass',
 			text: expect.stringContaining('the adapted timeout 450ms'),
 		});
-		expect(judge(timing(900, { adapts: true }), DEFAULTS).result).toBe('warn');
+		expect(judge(timing(900), DEFAULTS).result).toBe('warn');
 	});
 
-	it('proposes longer timeouts for round trips of 140ms if a member has fixed timeouts', () => {
-		const found = judge(timing(140, { suspicions: 31, refuted: 31 }), DEFAULTS);
+	it('proposes longer timeouts for round trips of 1.4s', () => {
+		const found = judge(timing(1_400, { suspicions: 31, refuted: 31 }), DEFAULTS);
 		expect(found.result).toBe('warn');
-		expect(found.text).toBe('rtt p99 140ms is above ackTimeout 100ms; 31 suspicions in 10m, all refuted');
+		expect(found.text).toBe('rtt p99 1.4s is above ackTimeout 100ms; 31 suspicions in 10m, all refuted');
 		expect(found.try[0]).toBe(
-			'LONGBOW_GOSSIP_ACK_TIMEOUT=200ms LONGBOW_GOSSIP_PROTOCOL_PERIOD=400ms LONGBOW_GOSSIP_SUSPICION_TIMEOUT=10s on every member (based on the measured round trips), unless the doctors of other members find only this node slow',
+			'LONGBOW_GOSSIP_ACK_TIMEOUT=2s LONGBOW_GOSSIP_PROTOCOL_PERIOD=4s LONGBOW_GOSSIP_SUSPICION_TIMEOUT=100s on every member (based on the measured round trips), unless the doctors of other members find only this node slow',
 		);
-		expect(found.try[1]).toContain('longbow-mesh sim --rtt 140ms --ack-timeout 200ms --period 400ms');
+		expect(found.try[1]).toContain('longbow-mesh sim --rtt 1400ms --ack-timeout 2s --period 4s');
 	});
 
-	it.each([71, 99, 140, 333, 900, 2_500])('proposes values for %d ms that the configuration accepts', (rttMs) => {
+	it.each([710, 990, 1_400, 2_500, 3_330])('proposes values for %d ms that the configuration accepts', (rttMs) => {
 		const [settings = ''] = judge(timing(rttMs), DEFAULTS).try;
 		const pairs = settings
 			.split(' on every')[0]!
@@ -84,14 +84,14 @@ describe('the timing check', () => {
 		expect(pairs.every(([name]) => Object.values(OPTIONS).some(({ env }) => env === name))).toBe(true);
 	});
 
-	it('warns about round trips close to the timeout, and changes only settings that are too short', () => {
-		const found = judge(timing(75), { ...DEFAULTS, protocolPeriodMs: 1_000, suspicionTimeoutMs: 60_000 });
-		expect(found.text).toContain('is close to ackTimeout 100ms');
-		expect(found.try[0]).toMatch(/^LONGBOW_GOSSIP_ACK_TIMEOUT=150ms on every member/);
+	it('warns about round trips close to the longest adapted timeout, and changes only settings that are too short', () => {
+		const found = judge(timing(750), { ...DEFAULTS, protocolPeriodMs: 10_000, suspicionTimeoutMs: 600_000 });
+		expect(found.text).toContain('is above ackTimeout 100ms');
+		expect(found.try[0]).toMatch(/^LONGBOW_GOSSIP_ACK_TIMEOUT=1050ms on every member/);
 	});
 
 	it('suggests no suspicion timeout when it is auto', () => {
-		const [settings] = judge(timing(140), { ...DEFAULTS, suspicionTimeoutMs: 'auto' }).try;
+		const [settings] = judge(timing(1_400), { ...DEFAULTS, suspicionTimeoutMs: 'auto' }).try;
 		expect(settings).not.toContain('SUSPICION');
 	});
 

@@ -5,18 +5,15 @@ import { testMember, testSource } from '../../../../test/support/status-source.t
 import type { DoctorContext } from '../context.ts';
 import { checkUdpIn } from './udp-in.ts';
 
-/** Members of 0.1.0 have fixed timeouts, for which the check is skipped in a slow network. */
-const ADAPTIVE = { tags: { lb: '4' } };
-
 it.each([
 	['fail', [1, 1, 1]],
 	['fail', [1, 270, 1]],
 	['warn', [300, 300, 300]],
 ])('gives %s after round trips of %j ms', async (result, rttsMs) => {
-	const helper = testMember('b', ADAPTIVE);
+	const helper = testMember('b');
 	const target = { kind: 'member', name: helper.name, address: helper.address };
 	const context = {
-		source: testSource([testMember('a', ADAPTIVE), helper]),
+		source: testSource([testMember('a'), helper]),
 		paths: async () => [{ target, sent: rttsMs.length, rttsMs }],
 		pinger: async () => ({ pingThrough: async () => 'nack' }),
 	};

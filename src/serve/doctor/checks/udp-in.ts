@@ -1,7 +1,7 @@
 // Check `udp-in`: asks members to ping the advertised address of this node, as in an indirect probe.
 
 import { busyText, listText, plural } from '../../../status/index.ts';
-import { formatAddress, hasFixedTimeouts, isLive } from '../../../swim/index.ts';
+import { formatAddress, isLive } from '../../../swim/index.ts';
 import { pingOrBurst } from '../burst.ts';
 import { type DoctorContext, pingWaitMs } from '../context.ts';
 import { type Finding, fail, pass, skip, type Text, warn } from '../finding.ts';
@@ -11,8 +11,6 @@ import { targetText } from '../targets.ts';
 
 const ASKED_MAX = 3;
 const ROUNDS = 4;
-/** A helper of version 0.1.0 sends a nack after this share of `ackTimeout`. */
-const NACK_SHARE = 0.8;
 
 export async function checkUdpIn(context: DoctorContext): Promise<Finding> {
 	if (context.noNetwork !== undefined) return skip(context.noNetwork);
@@ -82,15 +80,6 @@ function conclude(
 	const data = { asked: asked.map(({ target }, i) => ({ name: target.name, answer: replies[i] ?? null })) };
 	const reachedBy = `${count} of ${plural(replies.length, 'member')} ${count === 1 ? 'reaches' : 'reach'}`;
 	if (count === replies.length) return pass(`${reachedBy} this node`, data);
-	const { ackTimeoutMs } = source.config;
-	if (
-		source.members.some(hasFixedTimeouts) &&
-		asked.some(({ rttsMs }) => Math.min(...rttsMs) > NACK_SHARE * ackTimeoutMs)
-	) {
-		return skip(
-			`round trips are longer than members wait for an answer (${NACK_SHARE * ackTimeoutMs}ms): see the check timing`,
-		);
-	}
 	const unconfirmed = asked.filter((_, i) => replies[i] !== 'ack');
 	const failed = unconfirmed.map(({ target }) => target.name);
 	const text = `${reachedBy} this node at ${own}; ${out}`;
