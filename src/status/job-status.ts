@@ -35,6 +35,8 @@ export interface JobStatus {
 	readonly quorum: number | null;
 	/** The member that owns the key; `null` if there is none. */
 	readonly owner: string | null;
+	/** Present while another member runs a job of `own` for the owner. */
+	readonly standIn?: JobStandIn;
 	/** `stopping`: aborted, and has not returned. `standby`: another member owns the key. */
 	readonly state: 'running' | 'stopping' | 'finished' | 'failed' | 'standby' | 'waiting';
 	/** Why the job is waiting. In other states `null`, unless a run takes too long: `overrun` or `stuck`. */
@@ -63,11 +65,19 @@ export interface JobStatus {
 	readonly downSince?: string;
 	/**
 	 * Present while the job is down because its function has thrown, on every member that has the job. A schedule has it
-	 * until a run completes. A job of `own` with `retry` has it between its runs, after three failures in a row.
+	 * until a run completes. A job of `own` has it after three failures in a row on its owner, even with a stand-in.
 	 */
 	readonly failure?: JobFailure;
 	/** Present for a job of `schedule`. */
 	readonly schedule?: ScheduleStatus;
+}
+
+/** The member that runs a job instead of the owner of its key. */
+export interface JobStandIn {
+	/** The name of that member. */
+	readonly member: string;
+	/** `not-registered`: the owner lacks the job. `retry`: the job keeps failing on the owner, which waits for its next try. */
+	readonly reason: 'not-registered' | 'retry';
 }
 
 /** The latest error of a job. */

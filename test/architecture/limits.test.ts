@@ -9,6 +9,7 @@ import { PENDING_BYTES_MAX } from '../../src/journal/file-journal.ts';
 import { CHANNEL_LIMITS } from '../../src/mesh/channels/limits.ts';
 import { RUNS_MAX } from '../../src/mesh/jobs/notes.ts';
 import { BODY_BYTES_MAX, IDS_MAX } from '../../src/mesh/jobs/protocol.ts';
+import { RECENT_IDS_MAX } from '../../src/mesh/jobs/recent-ids.ts';
 import { WATCHED_GROUPS_MAX } from '../../src/mesh/jobs/watchers.ts';
 import { MAX_LAG } from '../../src/mesh/membership/event-stream.ts';
 import { WAITING_MAX, WINDOW } from '../../src/mesh/messages/event-window.ts';
@@ -57,6 +58,7 @@ const LIMITS: Readonly<Record<string, number | undefined>> = {
 	'jobs.votes': IDS_MAX,
 	'jobs.runs': RUNS_MAX,
 	'jobs.watchedGroups': WATCHED_GROUPS_MAX,
+	'jobs.recentIds': RECENT_IDS_MAX,
 	'jobs.messageBytes': BODY_BYTES_MAX,
 	'groups.cached': MAX_CACHED,
 	'routes.entries': MAX_ENTRIES,

@@ -39,17 +39,17 @@ describe('a job', () => {
 			expect(log).toEqual(['first starts', 'first aborts', 'first ends', 'second starts']);
 		}));
 
-	it('stops with a warning if it throws, except for the AbortError of its signal', () =>
+	it('with retry: false stops with a warning if it throws, except for the AbortError of its signal', () =>
 		withJobs(async ({ cluster, warnings }) => {
 			const a = await cluster.start({ name: 'a' }, (mesh, { sleep }) =>
 				mesh.own('k', (signal) => sleep(1e6, { signal })),
 			);
-			a.own('mail', fail);
+			a.own('mail', fail, { retry: false });
 			await cluster.sleep(60_000);
 			expect(a.status.jobs).toMatchObject([{ state: 'running' }, { state: 'failed', detail: 'the database is down' }]);
 			await a.leave();
 			expect(warnings).toEqual([
-				expect.stringMatching(/MESH_LISTENER_FAILED.* mail failed and has stopped; .*retry: true/),
+				expect.stringMatching(/MESH_LISTENER_FAILED.* mail failed and has stopped; .*retry: false/),
 			]);
 		}));
 
@@ -57,7 +57,7 @@ describe('a job', () => {
 		withJobs(async ({ cluster }) => {
 			const a = await cluster.start({ name: 'a' });
 			const runs = new Map<AbortSignal, number>();
-			const stop = a.own('k', (signal) => runs.set(signal, Math.round(cluster.now / 1_000)) && fail(), { retry: true });
+			const stop = a.own('k', (signal) => runs.set(signal, Math.round(cluster.now / 1_000)) && fail());
 			await cluster.sleep(100_000);
 			expect(a.status.jobs).toMatchObject([{ state: 'waiting', reason: 'retry' }]);
 			stop();
@@ -87,7 +87,8 @@ describe('a job', () => {
 describe('hand-over', () => {
 	it.each([
 		['waits for the previous run', {}, 2_500, 2_500],
-		['warns and starts after 5 s', {}, 20_000, 5_000],
+		['waits for a slow run whose member responds', {}, 19_000, 19_000],
+		['warns and starts after 20 s', {}, 60_000, 20_000],
 		['takes a second in a Serf cluster', { compat: 'serf' }, 2_500, 1_000],
 		['takes a second without extensions', { extensions: false }, 2_500, 1_000],
 	] as const)('%s', (_, options, endsMs, startsMs) =>
@@ -100,7 +101,7 @@ describe('hand-over', () => {
 			expect(log).toEqual(['a starts', 'a aborts']);
 			await cluster.until(() => log.includes('b starts'), { timeoutMs: 400 });
 			expect(warnings).toEqual(
-				endsMs > 5_000 ? [expect.stringMatching(/^b MESH_JOB_OVERLAP.* although a did not/)] : [],
+				endsMs > 20_000 ? [expect.stringMatching(/^b MESH_JOB_OVERLAP.* although a did not/)] : [],
 			);
 		}),
 	);
@@ -167,7 +168,8 @@ describe('hand-over', () => {
 describe('a node', () => {
 	it('reports once that a job runs nowhere', () =>
 		withJobs(async ({ cluster, start, work, warnings }) => {
-			const [a, b] = await start(['a', 'b']);
+			const [a] = await start(['a'], { weight: 0 });
+			const [b] = await start(['b']);
 			const key = keyOf(b);
 			a.own(key, work('a'));
 			a.group({ role: 'wroker' }).own('mail', work('a'));

@@ -1,8 +1,10 @@
 // The group of node `a`, for unit tests of the rules of jobs. The test passes the time and the responses of the members.
 
 import type { GroupContext } from '../../src/mesh/jobs/context.ts';
+import { FailureLog } from '../../src/mesh/jobs/failure-log.ts';
 import { Job } from '../../src/mesh/jobs/job.ts';
 import type { JobMessage } from '../../src/mesh/jobs/protocol.ts';
+import { RecentIds } from '../../src/mesh/jobs/recent-ids.ts';
 import { CallQueue } from '../../src/mesh/runtime/call-queue.ts';
 import { createHashRing } from '../../src/ring/index.ts';
 import { testScope } from './scope.ts';
@@ -26,6 +28,9 @@ export function testGroup(others: readonly string[], quorum?: number): TestGroup
 	const context: GroupContext = {
 		scope,
 		starts: new CallQueue(scope),
+		failureLog: new FailureLog(scope),
+		handedOver: new RecentIds(),
+		stopped: new RecentIds(),
 		name: 'a',
 		label: 'the cluster',
 		mayRun: true,

@@ -14,8 +14,8 @@ const NEVER = Number.POSITIVE_INFINITY;
 export function checkJob(run: unknown, options: JobOptions, self: Member): void {
 	if (typeof run !== 'function')
 		throw new TypeError(`own: ${excerpt(String(run))} is not a function, for example own('consumer', (signal) => …)`);
-	checkOptions('own', options, 'retry', 'true');
-	const { quorum, retry = false } = options;
+	checkOptions('own', options, 'retry', 'false');
+	const { quorum, retry = true } = options;
 	if (typeof retry !== 'boolean') throw new TypeError(`retry: ${excerpt(inspect(retry))} is not true or false`);
 	if (quorum === undefined) return;
 	checkWhole('quorum', quorum);

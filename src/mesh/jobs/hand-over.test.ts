@@ -2,11 +2,20 @@
 
 import { expect, it } from 'vitest';
 import { testGroup } from '../../../test/support/job-group.ts';
+import type { GroupContext } from './context.ts';
+import { Departures } from './departures.ts';
 import { HandOver, SETTLE_MS } from './hand-over.ts';
+import type { Job } from './job.ts';
+import { StandIns } from './stand-ins.ts';
+
+function handOverOf(context: GroupContext, job: Job): HandOver {
+	const jobs = new Set([job]);
+	return new HandOver(context, jobs, new Departures(context, new StandIns(context, jobs, () => undefined)));
+}
 
 it('ignores a response from before the key moved away and back', () => {
 	const { context, job, response } = testGroup(['b']);
-	const handOver = new HandOver(context, new Set([job]));
+	const handOver = handOverOf(context, job);
 	handOver.step(SETTLE_MS);
 	const late = response('idle');
 	job.release();
@@ -25,7 +34,7 @@ it('ignores a response from before the key moved away and back', () => {
 
 it('still asks the members if the timeout has passed during a stall of this process', () => {
 	const { context, job, response } = testGroup(['b']);
-	const handOver = new HandOver(context, new Set([job]));
+	const handOver = handOverOf(context, job);
 	handOver.step(0);
 	handOver.step(60_000);
 	expect(handOver.isDone(job.term!)).toBe(false);

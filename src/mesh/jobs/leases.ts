@@ -141,7 +141,7 @@ export class Leases {
 	#needsVotes(task: Task): boolean {
 		if (!task.quorum) return false;
 		const mayWin = !this.#rivals.has(task) && this.#context.peers.size >= votesNeeded(this.#context, task);
-		return task.isStarted || task.isActive || (task.term !== undefined && mayWin);
+		return task.isStarted || task.isActive || (task.term !== undefined && !task.isBackingOff && mayWin);
 	}
 
 	#noteSplits(now: Instant, { beganAt, candidates, votes }: Round): void {

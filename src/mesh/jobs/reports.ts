@@ -45,7 +45,7 @@ export const FOREIGN_OWNER: Report = {
 		', and an agent of Serf or Consul runs no jobs; give your processes a tag, and register jobs with mesh.group(tags)',
 };
 
-interface Labelled {
+export interface Labelled {
 	readonly label: string;
 }
 
