@@ -47,6 +47,11 @@ it.each([
 	{ ids: ['x'] },
 	{ running: -1 },
 	{ idle: [7] },
+	{ removed: [7] },
+	{ type: 'lend' },
+	{ type: 'lend', backOffs: [] },
+	{ type: 'lend', backOffs: [[-1]] },
+	{ type: 'lend', backOffs: [[1, 7]] },
 	{ type: 'sync' },
 	{ type: 'sync', rows: [] },
 	{ type: 'sync', rows: [[0]] },
@@ -62,6 +67,14 @@ it.each([
 	{ x: 'x'.repeat(2 ** 21) },
 ])('ignores invalid message %#', (fields) => {
 	expect(decodeJobMessage(Buffer.from(JSON.stringify({ ...REQUEST, ...fields })))).toBeUndefined();
+});
+
+it('sends back-offs in parts', () => {
+	const ids = Array<string>(NOTES_MAX + 1).fill(ID);
+	const lend: JobMessage = { ...REQUEST, type: 'lend', ids, backOffs: ids.map((_, i) => [i, 'b']) };
+	const parts = encodeJobRecords(lend).map(decodeJobMessage);
+	expect(parts).toHaveLength(2);
+	expect(parts[1]).toEqual({ ...lend, ids: [ID], backOffs: [[NOTES_MAX, 'b']] });
 });
 
 it('sends notes in parts', () => {

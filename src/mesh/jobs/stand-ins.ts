@@ -46,6 +46,7 @@ export class StandIns {
 		if (obstacles?.lacking.size && candidates[0] && owner !== job.owner && owner !== name)
 			this.#finds.add(candidates[0], job);
 		job.assign(owner);
+		job.isMissing = owner !== undefined && obstacles?.lacking.has(owner) === true;
 		job.ownerBackOff = owner === undefined ? undefined : obstacles?.backOffs.get(owner);
 	}
 
@@ -102,14 +103,14 @@ export class StandIns {
 		this.#announce(now);
 	}
 
-	/** Defined if a member other than the owner of the key may run the job. */
-	status(now: Instant, job: Job): Pick<JobStatus, 'owner' | 'standIn'> | undefined {
+	/** Defined if the job may be away from the owner of its key. `isDown`: its runner is known not to run it. */
+	status(now: Instant, job: Job, isDown: boolean): Pick<JobStatus, 'owner' | 'standIn'> | undefined {
 		const obstacles = this.#obstacles.get(job);
 		const owner = obstacles && this.#context.ring.owner(job.key);
 		const member = job.runner;
 		if (!obstacles || !owner || !member) return undefined;
 		const isHindered = obstacles.lacking.has(member) || now < (obstacles.backOffs.get(member)?.until ?? now);
-		if (member === owner || isHindered) return { owner };
+		if (member === owner || isHindered || isDown) return { owner };
 		return { owner, standIn: { member, reason: job.owner === owner ? 'retry' : 'not-registered' } };
 	}
 
