@@ -17,6 +17,7 @@ import {
 	type ServiceCondition,
 	scoreText,
 	label as shortened,
+	standInText,
 	timesText,
 } from '../../src/status/index.ts';
 import { STATE_NAMES } from '../../src/swim/index.ts';
@@ -132,10 +133,13 @@ function jobRows(jobs: readonly JobStatus[], terminal: Terminal): Row[] {
 	return more > 0 ? [...rows, ['', `and ${plural(more, 'more job')}; --json lists all`]] : rows;
 }
 
-function jobRow({ key, state, owner, detail, failure }: JobStatus): Row {
+function jobRow(job: JobStatus): Row {
+	const { key, state, owner, detail, failure } = job;
 	const thrown = failure ? `; it failed on ${failure.member}: ${failure.error}` : '';
-	const why = state === 'standby' ? `owned by ${owner}${thrown}` : detail;
-	return ['job', shortened(key), why === null ? state : `${state}: ${shortened(why)}`];
+	const standIn = standInText(job);
+	const why =
+		state === 'standby' ? (standIn ?? `owned by ${owner}`) + thrown : [standIn, detail].filter(Boolean).join('; ');
+	return ['job', shortened(key), why === '' ? state : `${state}: ${shortened(why)}`];
 }
 
 function outcomeRows(job: JobStatus, terminal: Terminal): Row[] {

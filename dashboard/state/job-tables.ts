@@ -24,7 +24,7 @@ export function jobsTable(jobs: ListExcerpt<LiveJob>, viewer: Viewer): Table {
 }
 
 function jobRow(job: LiveJob, viewer: Viewer): Row {
-	const { key, group, quorum, owner, reason, detail, down, nextDueAt, runs = [] } = job;
+	const { key, group, quorum, reason, detail, down, nextDueAt, runs = [] } = job;
 	// Removes the due time from the note, because the column "Next due" shows it.
 	const why = reason === 'not-due' ? detail?.replace(/^it is due at \S+ ?/, '') : detail;
 	const outcomes = runs.map(({ outcome }) => outcome).reverse();
@@ -33,7 +33,7 @@ function jobRow(job: LiveJob, viewer: Viewer): Row {
 		name: key,
 		cells: [
 			stateText(job, viewer.now),
-			owner === viewer.self ? `${owner}, this node` : (owner ?? 'none'),
+			memberText(job, viewer),
 			`${group || 'all'}${quorum === null ? '' : `, quorum ${quorum}`}`,
 			runs.length === 0 ? '' : { marks: outcomes.map((outcome) => MARKS[outcome]), text: outcomes.join(', ') },
 			nextDueAt === null ? '' : timeText(nextDueAt, viewer),
@@ -42,10 +42,16 @@ function jobRow(job: LiveJob, viewer: Viewer): Row {
 	};
 }
 
+function memberText({ owner, standIn }: LiveJob, { self }: Viewer): string {
+	const member = standIn ?? owner;
+	const text = member === self ? `${member}, this node` : (member ?? 'none');
+	return standIn === undefined ? text : `${text}, for ${owner}`;
+}
+
 /** Between its runs, a healthy schedule has the same text on its owner and on the other members. */
-function stateText({ state, reason, down, since, nextDueAt }: LiveJob, now: number): string {
+function stateText({ state, reason, down, standIn, since, nextDueAt }: LiveJob, now: number): string {
 	const age = since === null ? '' : ` for ${ageText(now - since)}`;
-	if (down) return `down${age}`;
+	if (down) return (standIn === undefined ? 'down' : 'failing') + age;
 	if (reason === 'not-due' || (state === 'standby' && nextDueAt !== null)) return 'scheduled';
 	return state + age;
 }

@@ -137,6 +137,14 @@ describe('messages by member', () => {
 	});
 });
 
+it('a job with a stand-in names both members, and is failing rather than down', () => {
+	const job: LiveJob = { ...JOB, owner: 'c', standIn: 'b', down: true, since: NOW - 3_000 };
+	expect(rowsOf('Jobs and schedules', { jobs: all(job) })?.[0]?.cells.slice(0, 2)).toEqual([
+		'failing for 3 s',
+		'b, for c',
+	]);
+});
+
 describe('schedules', () => {
 	it('read the same on the owner and on another member', () => {
 		const own: LiveJob = { ...JOB, state: 'waiting', reason: 'not-due', detail: 'it is due at 2026-11-22T14:01:00Z' };

@@ -37,7 +37,7 @@ export interface JobStatus {
 	readonly owner: string | null;
 	/** Present while another member runs a job of `own` for the owner. */
 	readonly standIn?: JobStandIn;
-	/** `stopping`: aborted, and has not returned. `standby`: another member owns the key. */
+	/** `stopping`: aborted, and has not returned. `standby`: another member runs it. */
 	readonly state: 'running' | 'stopping' | 'finished' | 'failed' | 'standby' | 'waiting';
 	/** Why the job is waiting. In other states `null`, unless a run takes too long: `overrun` or `stuck`. */
 	readonly reason:
@@ -132,8 +132,8 @@ export interface RunStatus {
 	readonly merged: number;
 }
 
-/** Orders jobs for display: those that do not run, those that take too long, and the rest. */
-export function jobRank({ downSince, reason }: JobStatus): number {
+/** Orders jobs for display: those that do not run, those that take too long or have a stand-in, and the rest. */
+export function jobRank({ downSince, reason, standIn }: JobStatus): number {
 	if (downSince !== undefined) return 0;
-	return reason === 'stuck' || reason === 'overrun' ? 1 : 2;
+	return reason === 'stuck' || reason === 'overrun' || standIn ? 1 : 2;
 }

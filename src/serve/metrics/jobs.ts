@@ -23,7 +23,7 @@ export const JOB_METRICS: readonly Metric[] = [
 	{
 		name: 'gossip_jobs_down',
 		type: 'gauge',
-		help: 'Jobs that should run and do not, as this node knows. A hand-over does not count. Absent without jobs.',
+		help: 'Jobs that should run and do not, or that keep failing on their owner, as this node knows. A hand-over does not count. Absent without jobs.',
 		labels: [],
 		read({ status }) {
 			const down = jobsOf(status)?.filter(({ downSince }) => downSince !== undefined);

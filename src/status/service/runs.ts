@@ -1,8 +1,15 @@
-// The latest run of a schedule in words, for `info` and the doctor.
+// Where a job runs, and the latest run of a schedule, in words for `info`, the doctor and the dashboard.
 
 import { label } from '../format/label.ts';
 import { plural } from '../format/units.ts';
 import type { JobStatus, RunStatus } from '../job-status.ts';
+
+/** Such as `b runs it, because a has not registered it`; undefined without a stand-in. */
+export function standInText({ owner, standIn }: JobStatus): string | undefined {
+	if (!standIn) return undefined;
+	const why = standIn.reason === 'retry' ? 'waits to retry it' : 'has not registered it';
+	return `${label(standIn.member)} runs it, because ${label(owner!)} ${why}`;
+}
 
 /** The latest due time that has an outcome. */
 export function lastRun({ schedule }: JobStatus): RunStatus | undefined {

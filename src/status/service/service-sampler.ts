@@ -11,6 +11,7 @@ import type { RateLimitStatus } from '../rate-limit-status.ts';
 import type { RegistryStatus } from '../registry-status.ts';
 import type { StatusSource } from '../source.ts';
 import { conditionsOf, jobAdvice, type ServiceCondition } from './conditions.ts';
+import { standInText } from './runs.ts';
 import type {
 	ListExcerpt,
 	LiveCounters,
@@ -112,13 +113,14 @@ function excerpt<T, Row>(all: readonly T[], rank: (item: T) => number, row: (ite
 }
 
 function liveJob(job: JobStatus): LiveJob {
-	const { key, group, quorum, owner, state, reason, since, downSince, schedule } = job;
+	const { key, group, quorum, owner, standIn, state, reason, since, downSince, schedule } = job;
 	const wallMs = (time: string | null | undefined): number | null => (time ? Date.parse(time) : null);
 	return {
 		key: label(key),
 		group: label(tagsText(group), 40),
 		quorum,
 		owner: owner && label(owner),
+		...(standIn && { standIn: label(standIn.member) }),
 		state,
 		reason,
 		detail: detailOf(job),
@@ -130,9 +132,12 @@ function liveJob(job: JobStatus): LiveJob {
 }
 
 /** Prefers the failure to the local detail, because the failure is the same on every member. */
-function detailOf({ failure, detail, reason, downSince }: JobStatus): string | null {
-	if (failure) return `it failed on ${label(failure.member)}: ${label(failure.error)}; ${jobAdvice(null)}`;
-	return detail && label(detail) + (downSince === undefined ? '' : `; ${jobAdvice(reason)}`);
+function detailOf(job: JobStatus): string | null {
+	const { failure, detail, reason, downSince } = job;
+	const problem = failure
+		? `it failed on ${label(failure.member)}: ${label(failure.error)}; ${jobAdvice(null)}`
+		: detail && label(detail) + (downSince === undefined ? '' : `; ${jobAdvice(reason)}`);
+	return [standInText(job), problem].filter(Boolean).join('; ') || null;
 }
 
 function liveRun({ dueAt, runner, outcome, durationMs }: RunStatus): LiveRun {

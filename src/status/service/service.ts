@@ -34,7 +34,9 @@ export interface LiveJobs extends ListExcerpt<LiveJob> {
 export interface LiveJob extends Pick<JobStatus, 'key' | 'owner' | 'state' | 'reason' | 'detail' | 'quorum'> {
 	/** The tags of its group as text; empty for all members. */
 	readonly group: string;
-	/** Whether it should run and does not. */
+	/** The member that runs it instead of its owner; absent if there is none. */
+	readonly standIn?: string;
+	/** Whether it should run and does not, or keeps failing on its owner. */
 	readonly down: boolean;
 	/** When the outage or the run on this node began, or else when this node learned of the owner. */
 	readonly since: number | null;
