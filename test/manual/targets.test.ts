@@ -1,4 +1,4 @@
-// The recipes of docs/extras/jobs.md for many targets, in simulated time.
+// The recipe of docs/extras/jobs.md for many targets, in simulated time.
 
 import { once } from 'node:events';
 import { pathToFileURL } from 'node:url';
@@ -8,17 +8,16 @@ import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { buildRecipe } from '../support/recipes.ts';
 
 type Run = (target: string, signal: AbortSignal) => Promise<void>;
-type Recipe<Result = unknown> = (mesh: Mesh, targets: readonly string[], run: Run) => Result;
 
 const TARGETS = Array.from({ length: 2_000 }, (_, i) => `device:${i}`);
 
-let recipes: { ownEach: Recipe; followRing: Recipe<() => void> };
+let ownEach: (mesh: Mesh, targets: readonly string[], run: Run) => void;
 beforeAll(async () => {
-	recipes = await import(pathToFileURL(await buildRecipe('examples/recipes/targets.ts')).href);
+	({ ownEach } = await import(pathToFileURL(await buildRecipe('examples/recipes/targets.ts')).href));
 });
 
 /** Four members that have divided the targets. */
-async function startService(cluster: TestCluster, recipe: Recipe) {
+async function startService(cluster: TestCluster) {
 	const runs = new Map(TARGETS.map((target) => [target, 0]));
 	const overlaps: string[] = [];
 	async function run(target: string, signal: AbortSignal): Promise<void> {
@@ -28,17 +27,17 @@ async function startService(cluster: TestCluster, recipe: Recipe) {
 		runs.set(target, runs.get(target)! - 1);
 	}
 	function start(name: string): Promise<Mesh> {
-		return cluster.start({ name }, (mesh) => mesh.ready().then(() => recipe(mesh, TARGETS, run)));
+		return cluster.start({ name }, (mesh) => mesh.ready().then(() => ownEach(mesh, TARGETS, run)));
 	}
 	for (const name of ['a', 'b', 'c', 'd']) await start(name);
 	await cluster.sleep(10_000);
 	return { start, overlaps, runsPerTarget: () => [...new Set(runs.values())] };
 }
 
-describe.each(['ownEach', 'followRing'] as const)('%s', (form) => {
+describe('ownEach', () => {
 	it('runs each target on both sides of a partition, and once after it has healed', () =>
 		runCluster({}, async (cluster) => {
-			const { runsPerTarget } = await startService(cluster, recipes[form]);
+			const { runsPerTarget } = await startService(cluster);
 			cluster.partition(['a', 'b'], ['c', 'd']);
 			await cluster.sleep(40_000);
 			expect(runsPerTarget()).toEqual([2]);
@@ -49,7 +48,7 @@ describe.each(['ownEach', 'followRing'] as const)('%s', (form) => {
 
 	it('runs each target once after the ring has changed during a suspicion', () =>
 		runCluster({}, async (cluster) => {
-			const { runsPerTarget } = await startService(cluster, recipes[form]);
+			const { runsPerTarget } = await startService(cluster);
 			cluster.pause('d');
 			await cluster.until(() => cluster.node('a').member('d')?.state === 'suspect');
 			await cluster.node('a').setWeight(2);
@@ -62,20 +61,11 @@ describe.each(['ownEach', 'followRing'] as const)('%s', (form) => {
 
 it('ownEach never runs a target twice while a member is replaced', () =>
 	runCluster({}, async (cluster) => {
-		const { start, overlaps, runsPerTarget } = await startService(cluster, recipes.ownEach);
+		const { start, overlaps, runsPerTarget } = await startService(cluster);
 		await start('e');
 		await cluster.sleep(3_000);
 		await cluster.node('a').leave();
 		await cluster.sleep(2_000);
 		expect(runsPerTarget()).toEqual([1]);
 		expect(overlaps).toEqual([]);
-	}));
-
-it('followRing returns a function that stops all targets', () =>
-	runCluster({}, async (cluster) => {
-		const mesh = await cluster.start({ name: 'a' });
-		const signals: AbortSignal[] = [];
-		const stop = recipes.followRing(mesh, TARGETS, async (_, signal) => void signals.push(signal));
-		stop();
-		expect(signals.filter(({ aborted }) => aborted)).toHaveLength(TARGETS.length);
 	}));
