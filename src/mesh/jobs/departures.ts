@@ -64,7 +64,8 @@ export class Departures {
 			// The runner checks only the members of the group, which this node has left by changing its tags.
 			if (isOver || !isActive || context.peers.has(context.name)) continue;
 			if (now >= departure.remindAt) {
-				stopping.add(runner, job);
+				// This node may not learn to whom the owner lends the job.
+				for (const name of context.peers) stopping.add(name, job);
 				departure.remindAt = now + POLL_MS;
 			}
 			context.wakeAt(departure.remindAt);
