@@ -19,6 +19,7 @@ import { runSeed } from './run-seed.ts';
 import { runScalingSeed } from './scaling-seed.ts';
 import { runScheduleSeed } from './schedule-seed.ts';
 import { runSetTagsSeed } from './set-tags-seed.ts';
+import { runStandInSeed } from './stand-in-seed.ts';
 
 export const SEARCHES: Record<Kind, typeof runSeed> = {
 	general: runSeed,
@@ -36,6 +37,7 @@ export const SEARCHES: Record<Kind, typeof runSeed> = {
 	scaling: runScalingSeed,
 	schedules: runScheduleSeed,
 	'set-tags': runSetTagsSeed,
+	'stand-ins': runStandInSeed,
 	'mass-loss': runMassLossSeed,
 	paths: runPathSeed,
 	jobs: runJobSeed,

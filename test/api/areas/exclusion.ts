@@ -17,6 +17,8 @@ interface Run {
 }
 
 export class Exclusion {
+	/** From the first fault on, runs without a quorum may overlap. */
+	hasFaults = false;
 	readonly #world: NodeWorld;
 	readonly #hasQuorum: boolean;
 	readonly #runs = new Set<Run>();
@@ -35,7 +37,7 @@ export class Exclusion {
 	async run(key: string, instance: Instance, held: () => boolean, work: () => Promise<unknown>): Promise<void> {
 		const world = this.#world;
 		const { now } = world.cluster;
-		for (const other of this.runsOf(key)) {
+		for (const other of this.hasFaults && !this.#hasQuorum ? [] : this.runsOf(key)) {
 			const detail = `${key} starts on ${instance.id} beside its run on ${other.instance.id}`;
 			world.check('planned-changes-never-overlap', this.#hasQuorum, detail);
 			world.check('quorum-job-starts-alone', other.isDelayed && now - other.heldAt > QUORUM_END_MS, detail);

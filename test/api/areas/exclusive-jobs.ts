@@ -6,8 +6,8 @@ import { Exclusion, QUORUM_END_MS } from './exclusion.ts';
 export const WORKER = { role: 'worker' } as const;
 
 const KEYS = ['backup', 'invoices', 'mail', 'report', 'index', 'cleanup'];
-/** The longest time from abort to return that the guarantee for planned changes allows. */
-const PLANNED_END_MS = 2_500;
+/** The longest time from abort to return that the guarantee for planned changes allows for a `leave` without a drain. */
+export const PLANNED_END_MS = 2_500;
 
 export class ExclusiveJobs implements Area {
 	readonly faults = { register: async (target: Instance): Promise<void> => this.register(target) };
