@@ -44,6 +44,10 @@ export class FailureLog {
 		if (attempts === 0) return;
 		const times = attempts === 1 ? 'once' : `${attempts} times`;
 		const summary = `${jobsText(jobs)} also failed in the last ${PERIOD_MS / 1_000} s, ${times} in all`;
-		this.#scope.warn('MESH_LISTENER_FAILED', `${summary}; mesh.status.jobs has the error of each`, error);
+		this.#scope.warn(
+			'MESH_LISTENER_FAILED',
+			`${summary}; mesh.status.jobs has the errors of those that still fail`,
+			error,
+		);
 	}
 }
