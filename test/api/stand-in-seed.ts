@@ -3,7 +3,7 @@
 import type { RunOptions } from '../../src/testing/index.ts';
 import { QUORUM_END_MS } from './areas/exclusion.ts';
 import { PLANNED_END_MS, WORKER } from './areas/exclusive-jobs.ts';
-import { FallibleJobs, isReleased, OUTAGE, type Traits } from './areas/fallible-jobs.ts';
+import { FallibleJobs, OUTAGE, type Traits } from './areas/fallible-jobs.ts';
 import { addWorker, overlapJobFaults, RECOVERY_MS } from './job-seed.ts';
 import { releasedStartNode, rollBack } from './released-node.ts';
 import { runWorld } from './run-world.ts';
@@ -85,10 +85,7 @@ async function runHistory(scene: Scene): Promise<void> {
 	}
 	await agree(world, hasFaults ? RECOVERY_MS : 10_000);
 	await jobs.checkPlaces();
-	// A member of the release does not tell a new process that a job was stopped.
-	const holder = world.pick(world.running.filter((each) => !isReleased(each)));
-	if (!holder) return;
-	jobs.stopJobsOf(holder);
+	jobs.stopJobsOf(world.pick(world.running));
 	await cluster.sleep(world.pick(GAPS_MS));
 	if (world.chance(0.5)) await scaleOut(scene);
 	await cluster.sleep(15_000);

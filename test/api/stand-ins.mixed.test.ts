@@ -42,6 +42,6 @@ testMutants({ file: 'stand-in-seed.ts', run: runStandInSeed, seeds: 150 }, [
 		'a member that has stopped a job is not passed over',
 		'stopped-job-starts-nowhere-else',
 		2,
-		['obstacles.stoppedOn = name;', ''],
+		['obstacles.stopped.add(name);', ''],
 	],
 ]);

@@ -128,6 +128,17 @@ describe('a loan', () => {
 			expect(service.starts).toEqual([]);
 		}));
 
+	it('is not given if a second function with the same key works', () =>
+		withJobs(async ({ cluster, start }) => {
+			await start(['a', 'b']);
+			const [failing, working] = [serviceOf(cluster), serviceOf(cluster)];
+			const [first] = inRingOrder(cluster);
+			failing.broken.add(first.name);
+			for (const mesh of cluster.nodes) for (const service of [failing, working]) service.register(mesh);
+			await cluster.sleep(130_000);
+			expect(working.starts).toEqual([first.name]);
+		}));
+
 	it('is not given with retry: false', () =>
 		withJobs(async ({ cluster, start }) => {
 			const nodes = await start(['a', 'b']);
@@ -165,6 +176,26 @@ describe('a job that was stopped on its owner', () => {
 			await cluster.sleep(60_000);
 			expect(service.starts).toEqual([first.name]);
 			expect(jobOf(second)).toMatchObject({ state: 'waiting', reason: 'not-registered' });
+		}));
+
+	it('stays with that owner if the next member has stopped it too', () =>
+		withJobs(async ({ cluster, start }) => {
+			await start(['a', 'b', 'c']);
+			const [first, second, third] = inRingOrder(cluster);
+			const service = serviceOf(cluster);
+			service.register(third);
+			for (const mesh of [second, first]) {
+				const stop = service.register(mesh);
+				await cluster.until(() => service.working.has(mesh.name), { timeoutMs: 7_000 });
+				stop();
+			}
+			await cluster.sleep(10_000);
+			const starts = service.starts.length;
+			for (let seconds = 0; seconds < 60; seconds++) {
+				expect(jobOf(third).detail).toBe(`the owner ${first.name} has not registered the key`);
+				await cluster.sleep(1_000);
+			}
+			expect(service.starts).toHaveLength(starts);
 		}));
 
 	it('does not start elsewhere after a suspicion of the owner, but when the key moves', () =>

@@ -48,25 +48,6 @@ describe.each([
 	});
 });
 
-it('a current member stands in for a released owner that lacks a job, until that one registers it', async () => {
-	const options: MeshOptions = { ...OPTIONS, onWarning: () => undefined };
-	const old = await start('old', options, await createMeshOf(release));
-	const current = await start('current', { ...options, seeds: [at(old)] });
-	await agree([old, current], 'current old');
-	const log: string[] = [];
-	for (const mesh of [current, old]) {
-		mesh.own(keyOf(old), async (signal) => {
-			log.push(`${mesh.name} starts`);
-			await once(signal, 'abort');
-			await setTimeout(CLEAN_UP_MS);
-			log.push(`${mesh.name} ends`);
-		});
-		await until(`${mesh.name} runs it`, () => log.includes(`${mesh.name} starts`), 40_000);
-	}
-	expect(log).toEqual(['current starts', 'current ends', 'old starts']);
-	for (const { status } of [old, current]) expect(status.counters.rejected).toEqual({});
-});
-
 it('a released member hands a schedule to a current member and takes it back, and no due time runs twice', async () => {
 	const warnings: string[] = [];
 	const options: MeshOptions = { ...OPTIONS, onWarning: ({ code }) => warnings.push(code) };

@@ -12,8 +12,8 @@ interface Obstacles {
 	/** The members that lack the job, and whether each has said so since the last refresh. */
 	readonly lacking: Map<string, boolean>;
 	readonly backOffs: Map<string, BackOff>;
-	/** The member on which the application has stopped the job. It is not passed over, so the job starts nowhere else. */
-	stoppedOn?: string | undefined;
+	/** The members on which the application has stopped the job. They are not passed over, so it starts nowhere else. */
+	readonly stopped: Set<string>;
 }
 
 export class StandIns {
@@ -42,7 +42,7 @@ export class StandIns {
 		const obstacles = this.#obstacles.get(job);
 		const candidates = obstacles ? this.#candidates(job) : [];
 		const owner = candidates[0] ?? ring.owner(job.key);
-		if (obstacles?.stoppedOn && !candidates.includes(obstacles.stoppedOn)) obstacles.stoppedOn = undefined;
+		for (const member of obstacles?.stopped ?? []) if (!candidates.includes(member)) obstacles!.stopped.delete(member);
 		if (obstacles?.lacking.size && candidates[0] && owner !== job.owner && owner !== name)
 			this.#finds.add(candidates[0], job);
 		job.assign(owner);
@@ -65,7 +65,9 @@ export class StandIns {
 			if (before) this.#update(job, ({ backOffs }) => backOffs.delete(name));
 			return undefined;
 		}
-		const standIn = job.owner === name ? this.successor(job) : undefined;
+		// A loan is for a key, so another function with that key would run twice.
+		const mayLend = job.owner === name && this.#context.tasksOf(job.id).length === 1;
+		const standIn = mayLend ? this.successor(job) : undefined;
 		if (before?.until === job.retryAt && before.standIn === standIn) return undefined;
 		this.#update(job, ({ backOffs }) => backOffs.set(name, { until: job.retryAt, standIn }));
 		this.#unannounced.add(job);
@@ -114,12 +116,15 @@ export class StandIns {
 		return { owner, standIn: { member, reason: job.owner === owner ? 'retry' : 'not-registered' } };
 	}
 
-	/** The first three members in ring order that may have the job. A member of 0.16.0 runs only its own keys. */
+	/**
+	 * The first three members in ring order that may have the job. A member of 0.16.0 runs only its own keys, and is not
+	 * passed over for those, because it does not say whether it has stopped a job that it lacks.
+	 */
 	#candidates(job: Job): string[] {
 		const { ring } = this.#context;
-		const { lacking, stoppedOn } = this.#obstacles.get(job) ?? {};
+		const { lacking, stopped } = this.#obstacles.get(job) ?? {};
 		const isCandidate = (name: string, index: number): boolean =>
-			(name === stoppedOn || !lacking?.has(name)) && (index === 0 || this.#mayStandIn(name));
+			this.#mayStandIn(name) ? stopped?.has(name) || !lacking?.has(name) : index === 0;
 		for (let count = (lacking?.size ?? 0) + 3; ; count *= 2) {
 			const order = ring.owners(job.key, count);
 			const candidates = order.filter(isCandidate);
@@ -144,7 +149,7 @@ export class StandIns {
 
 	#noteStop(job: Job, name: string): void {
 		this.#update(job, (obstacles) => {
-			obstacles.stoppedOn = name;
+			obstacles.stopped.add(name);
 			obstacles.backOffs.delete(name);
 		});
 	}
@@ -153,18 +158,22 @@ export class StandIns {
 	#noteJob(job: Job, name: string, backOff?: BackOff): void {
 		this.#update(job, (obstacles) => {
 			obstacles.lacking.delete(name);
-			if (obstacles.stoppedOn === name) obstacles.stoppedOn = undefined;
+			obstacles.stopped.delete(name);
 			if (backOff) obstacles.backOffs.set(name, backOff);
 			else obstacles.backOffs.delete(name);
 		});
 	}
 
 	#update(job: Job, change: (obstacles: Obstacles) => unknown): void {
-		const obstacles: Obstacles = this.#obstacles.get(job) ?? { lacking: new Map(), backOffs: new Map() };
+		const obstacles: Obstacles = this.#obstacles.get(job) ?? {
+			lacking: new Map(),
+			backOffs: new Map(),
+			stopped: new Set(),
+		};
 		this.#obstacles.set(job, obstacles);
 		change(obstacles);
 		this.place(job);
-		if (obstacles.lacking.size + obstacles.backOffs.size === 0 && !obstacles.stoppedOn) this.#obstacles.delete(job);
+		if (obstacles.lacking.size + obstacles.backOffs.size + obstacles.stopped.size === 0) this.#obstacles.delete(job);
 		this.#changed(job);
 	}
 

@@ -34,7 +34,7 @@ export interface Traits {
 	readonly failMs: number;
 }
 
-export const isReleased = ({ id }: Instance): boolean => id.endsWith('(released)');
+const isReleased = ({ id }: Instance): boolean => id.endsWith('(released)');
 
 export class FallibleJobs implements Area {
 	readonly exclusion: Exclusion;
@@ -101,7 +101,7 @@ export class FallibleJobs implements Area {
 
 	/** Stops the jobs that work on the process, and checks each later start against that. */
 	stopJobsOf(holder: Instance): void {
-		const keys = KEYS.filter((key) => this.#candidates(key)[0] === holder);
+		const keys = KEYS.filter((key) => this.#has(holder, key) && this.#candidates(key)[0] === holder);
 		this.#world.cluster.log(`${holder.id} stops ${keys}`);
 		for (const key of keys) this.#stops.get(`${holder.id} ${key}`)!();
 		this.#onStart = (key, instance) => {
@@ -117,6 +117,10 @@ export class FallibleJobs implements Area {
 		const runs = this.exclusion.runsOf(key).map(({ instance }) => instance.id);
 		world.check('job-runs-on-one-member', runs.length <= 1, `${key} runs on [${runs}]`);
 		if (!first) return false;
+		if (!this.#has(first, key)) {
+			world.check('stopped-job-starts-nowhere-else', runs.length === 0, `${key} runs on [${runs}] past ${first.id}`);
+			return false;
+		}
 		const throws = this.#throws(first, key);
 		// An owner of the release reports a failure only between its attempts.
 		for (const [{ id }, { failure, downSince }] of throws && isReleased(first) ? [] : this.#statuses(key)) {
@@ -156,9 +160,9 @@ export class FallibleJobs implements Area {
 		return names.map((name) => running.find((each) => each.name === name)!);
 	}
 
-	/** The members that can run the job, in ring order. A member of the release runs only the keys that it owns. */
+	/** The members that can run the job, in ring order. A member of the release keeps its own keys, and runs no others. */
 	#candidates(key: string): Instance[] {
-		return this.#order(key).filter((each, i) => this.#has(each, key) && (i === 0 || !isReleased(each)));
+		return this.#order(key).filter((each, i) => (isReleased(each) ? i === 0 : this.#has(each, key)));
 	}
 
 	#has({ id }: Instance, key: string): boolean {
