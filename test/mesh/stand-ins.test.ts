@@ -180,22 +180,26 @@ describe('a job that was stopped on its owner', () => {
 
 	it('stays with that owner if the next member has stopped it too', () =>
 		withJobs(async ({ cluster, start }) => {
-			await start(['a', 'b', 'c']);
-			const [first, second, third] = inRingOrder(cluster);
-			const service = serviceOf(cluster);
-			service.register(third);
-			for (const mesh of [second, first]) {
-				const stop = service.register(mesh);
-				await cluster.until(() => service.working.has(mesh.name), { timeoutMs: 7_000 });
-				stop();
-			}
-			await cluster.sleep(10_000);
-			const starts = service.starts.length;
+			await start(['a', 'b', 'c', 'd']);
+			const [first, second, third, fourth] = inRingOrder(cluster);
+			const starts: string[] = [];
+			const runOnce = (mesh: Mesh): void => {
+				const stop = mesh.own(KEY, async () => {
+					starts.push(mesh.name);
+					await cluster.sleep(0);
+					stop();
+				});
+			};
+			await first.leave();
+			for (const mesh of [second, third, fourth]) runOnce(mesh);
+			await cluster.sleep(20_000);
+			runOnce(await cluster.restart(first.name));
+			await cluster.sleep(15_000);
 			for (let seconds = 0; seconds < 60; seconds++) {
-				expect(jobOf(third).detail).toBe(`the owner ${first.name} has not registered the key`);
+				expect(jobOf(fourth).detail).toBe(`the owner ${first.name} has not registered the key`);
 				await cluster.sleep(1_000);
 			}
-			expect(service.starts).toHaveLength(starts);
+			expect(starts).toEqual([second.name, first.name]);
 		}));
 
 	it('does not start elsewhere after a suspicion of the owner, but when the key moves', () =>
