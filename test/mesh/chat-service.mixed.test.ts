@@ -160,7 +160,7 @@ describe('who is online', async () => {
 		const servers = await startWith(cluster, (mesh) => {
 			const io = createServer({ adapter: createAdapter(mesh) });
 			bindMemoryEngine(io);
-			serveChat(io, mesh, (error: unknown) => errors.push(error));
+			serveChat(io, mesh, {}, (error: unknown) => errors.push(error));
 			return io;
 		});
 		let clients = 0;

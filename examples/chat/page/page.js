@@ -24,6 +24,45 @@ function showPairs(selector, pairs) {
 	$(selector).replaceChildren(...pairs.flatMap(([term, text]) => [element('dt', term), element('dd', text)]));
 }
 
+/** Passes each message of the room to `onMessage`, once and in order. Returns a function that sends a text. */
+function converse(socket, onMessage) {
+	/** Repeats the request until a process replies. Socket.IO holds it while it reconnects. */
+	async function ask(...request) {
+		while (true) {
+			try {
+				return await socket.timeout(5_000).emitWithAck(...request);
+			} catch {
+				// The process has ended or is stalled, or its database has failed.
+			}
+		}
+	}
+
+	let last = null; // the number of the last message; null asks for the latest page
+	async function catchUp() {
+		const { page, more } = await ask('history', last);
+		for (const message of page) onMessage(message);
+		last = page.at(-1)?.number ?? last ?? 0;
+		if (more) await catchUp();
+	}
+	async function receive(message) {
+		if (message.number > last + 1) await catchUp();
+		if (message.number !== last + 1) return;
+		last++;
+		onMessage(message);
+	}
+	let reading = Promise.resolve();
+	socket.on('connect', () => (reading = reading.then(catchUp)));
+	socket.on('missed', () => (reading = reading.then(catchUp)));
+	socket.on('message', (message) => (reading = reading.then(() => receive(message))));
+
+	// Each text waits until the previous one is stored. Its id lets the database recognize a repetition.
+	let sending = Promise.resolve();
+	return (text) => {
+		sending = sending.then(() => ask('say', Math.random().toString(36).slice(2), text));
+		return sending;
+	};
+}
+
 /** Reads or writes the topic. Resolves to the response, or to null without a connection. */
 async function request(options) {
 	const headers = { 'x-user': encodeURIComponent(user), 'content-type': 'application/json' };
@@ -107,10 +146,7 @@ socket.on('online', (users) => {
 	online = users;
 	$('#online').textContent = `Online: ${users.join(', ')}`;
 });
-socket.on('missed', async () => {
-	notice('Some messages may be missing here.');
-	await requestTopic();
-});
+socket.on('missed', () => requestTopic());
 socket.on('topic', (topic) => {
 	$('#topic input').value = topic;
 	showPairs(
@@ -119,7 +155,7 @@ socket.on('topic', (topic) => {
 	);
 	reads.clear();
 });
-socket.on('message', ({ user: from, text, server }) =>
+const say = converse(socket, ({ user: from, text, server }) =>
 	show(element('strong', from), ` ${text} `, element('small', `via ${server}`)),
 );
 let reports = [];
@@ -132,11 +168,15 @@ $('#topic').addEventListener('submit', async (event) => {
 	event.preventDefault();
 	await requestTopic({ method: 'PUT', body: JSON.stringify({ topic: $('#topic input').value }) });
 });
-$('#say').addEventListener('submit', (event) => {
+$('#say').addEventListener('submit', async (event) => {
 	event.preventDefault();
 	const text = $('#say input').value;
 	$('#say').reset();
-	socket.timeout(5_000).emit('say', text, (error) => error && notice(`Not confirmed: ${text}`));
+	const unsent = element('p', `Sending: ${text}`);
+	$('#unsent').append(unsent);
+	const refusal = await say(text);
+	unsent.remove();
+	if (refusal) notice(`Not sent, because ${refusal}: ${text}`);
 });
 $('#burst').addEventListener('click', async () => {
 	for (let i = 0; i < 10; i++) await request();

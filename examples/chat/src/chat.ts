@@ -2,10 +2,13 @@
 
 import type { Mesh } from 'longbow-mesh';
 import type { Server } from 'socket.io';
+import type { Database } from './database.ts';
 
+const MAX_TEXT = 1_000;
+const PAGE = 100;
 const isName = (value: unknown): value is string => typeof value === 'string' && /^.{1,64}$/.test(value);
 
-export function serveChat(io: Server, mesh: Mesh, onError: (error: unknown) => void): void {
+export function serveChat(io: Server, mesh: Mesh, database: Database, onError: (error: unknown) => void) {
 	const online = mesh.registry<string>('online');
 	const usersIn = (room: string): string[] => [...new Set(online.get(room).map(({ value }) => value))].sort();
 	// Every process gets each change, so it informs only its own clients.
@@ -16,6 +19,7 @@ export function serveChat(io: Server, mesh: Mesh, onError: (error: unknown) => v
 	const servers = (): string[] => mesh.members.map(({ name }) => name);
 	for (const event of ['join', 'dead', 'leave'] as const) mesh.on(event, () => io.local.emit('servers', servers()));
 
+	let allSent = Promise.resolve();
 	io.on('connection', (socket) => {
 		// A real service takes the user from its authentication.
 		const { user, room } = socket.handshake.auth;
@@ -29,10 +33,18 @@ export function serveChat(io: Server, mesh: Mesh, onError: (error: unknown) => v
 		}
 		socket.emit('welcome', mesh.name);
 		socket.emit('servers', servers());
-		socket.on('say', (text: unknown, acknowledge: unknown) => {
-			if (typeof text !== 'string' || typeof acknowledge !== 'function') return;
-			io.to(room).emit('message', { user, text, server: mesh.name });
-			acknowledge();
+		// A broadcast misses the clients that are reconnecting, so each message is stored first, and they read the history.
+		socket.on('say', (id: unknown, text: unknown, reply: unknown) => {
+			if (!isName(id) || typeof text !== 'string' || typeof reply !== 'function') return;
+			if (text.length > MAX_TEXT) return reply(`it has ${text.length} characters, and the limit is ${MAX_TEXT}`);
+			const stored = database.addMessage({ id, room, user, text, server: mesh.name });
+			const sent = stored.then((message) => io.to(room).emit('message', message)).then(() => reply(), onError);
+			allSent = allSent.then(() => sent);
+		});
+		socket.on('history', (after: unknown, reply: unknown) => {
+			if ((after !== null && typeof after !== 'number') || typeof reply !== 'function') return;
+			database.readMessages(room, after, PAGE).then((page) => reply({ page, more: page.length === PAGE }), onError);
 		});
 	});
+	return { close: () => io.close().then(() => allSent) };
 }
