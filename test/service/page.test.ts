@@ -3,6 +3,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import type { Page } from 'playwright-core';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { axeViolations, hasChromium, openBrowser, visit } from '../support/dashboard/browser.ts';
 import { freePort } from '../support/ports.ts';
@@ -12,6 +13,20 @@ import { hasTools } from '../support/tools.ts';
 import { buildService, hasService, SERVICE } from './built.ts';
 
 const SHOWN = { timeout: 30_000 };
+
+/** A script for the page: sends the numbers from 1 through its form, one every 100 ms while fewer than 3 are unsent. */
+const TALK = `globalThis.said = 0;
+	globalThis.talk = setInterval(() => {
+		if (document.querySelector('#unsent').children.length >= 3) return;
+		document.querySelector('#say input').value = ++said;
+		document.querySelector('#say').requestSubmit();
+	}, 100)`;
+
+/** The user and the text of each message that the page shows. */
+async function messagesOf(page: Page): Promise<string[]> {
+	const lines = await page.locator('#messages p:has(strong)').allTextContents();
+	return lines.map((line) => line.replace(/ via chat-\d$/, ''));
+}
 
 async function demoEnv() {
 	const DATA = mkdtempSync(join(tmpdir(), 'longbow-chat-'));
@@ -72,6 +87,63 @@ describe.runIf(hasChromium && hasService())('the demonstration', () => {
 		expect(await demo.closed, demo.output).toBe(0);
 		expect(demo.printed.match(/has drained and left/g)).toHaveLength(3);
 		await ada.page.getByText('reconnecting').waitFor();
+	});
+
+	it('shows each message once and in one order in all browsers, through a rolling restart and a kill', async () => {
+		const { demo, browser, balancer } = await startDemo();
+		const users = ['ada', 'bob', 'cy'];
+		const windows = await Promise.all(users.map((user) => visit(browser, `${balancer}?user=${user}`)));
+		const pages = windows.map(({ page }) => page);
+		const serverOf = async (page: Page) => (await page.getByText(/ on chat-\d$/).textContent())!.at(-1)!;
+		/** Resolves when each window has shown this many more messages of each user. */
+		async function talked(count: number): Promise<void> {
+			for (const [i, page] of pages.entries()) {
+				const line = `${users[i]} ${Number(await page.evaluate('said')) + count} via`;
+				for (const reader of pages) await reader.getByText(line).first().waitFor();
+			}
+		}
+
+		await Promise.all(pages.map(serverOf));
+		for (const page of pages) await page.evaluate(TALK);
+		await talked(5);
+		demo.child.stdin!.write('r');
+		await demo.until('all have restarted', () => demo.printed.includes('The rolling restart is complete.'), 90_000);
+		await talked(5);
+		const killed = await serverOf(pages[0]!);
+		demo.child.stdin!.write(killed);
+		await expect.poll(() => serverOf(pages[0]!), SHOWN).not.toBe(killed);
+		await talked(5);
+
+		const counts = await Promise.all(pages.map((page) => page.evaluate<number>('clearInterval(talk), said')));
+		const said = users.map((user, i) => Array.from({ length: counts[i]! }, (_, number) => `${user} ${number + 1}`));
+		for (const page of pages) {
+			const byUser = (lines: string[]) => users.map((user) => lines.filter((line) => line.startsWith(user)));
+			await expect.poll(() => messagesOf(page).then(byUser), SHOWN).toEqual(said);
+			expect(await messagesOf(page)).toEqual(await messagesOf(pages[0]!));
+			await expect.poll(() => page.getByText('Sending:').count(), SHOWN).toBe(0);
+		}
+		expect(windows.flatMap(({ problems }) => problems)).toEqual([]);
+	});
+
+	it('shows names and texts as text, and refuses a text that is too long', async () => {
+		const { browser, balancer } = await startDemo();
+		const [user, markup] = ['<i>ada</i>', '<img src="data:," onerror="throw 1"> &amp;'];
+		const { page, problems } = await visit(browser, `${balancer}?user=${encodeURIComponent(user)}`);
+		const input = page.getByLabel('Message');
+		for (const text of [markup, 'x'.repeat(1_001)]) {
+			await input.fill(text);
+			await input.press('Enter');
+		}
+		await page.evaluate(`document.querySelector('#say input').value = 'y'.repeat(1001)`); // beyond its maxlength
+		await input.press('Enter');
+		await page.getByText('Not sent, because it has 1001 characters, and the limit is 1000: yyy').waitFor();
+
+		const newcomer = await visit(browser, `${balancer}?user=bob`);
+		for (const each of [page, newcomer.page]) {
+			await expect.poll(() => messagesOf(each), SHOWN).toEqual([`${user} ${markup}`, `${user} ${'x'.repeat(1_000)}`]);
+			expect(await each.locator('img, i').count()).toBe(0);
+		}
+		expect([...problems, ...newcomer.problems]).toEqual([]);
 	});
 
 	it.runIf(hasTools('the keys of the chat demonstration', 'tmux'))(

@@ -1,8 +1,10 @@
-// Socket.IO clients of the chat service, and what they must receive: messages, notices of loss, and who is online.
+// Socket.IO clients of the chat service, and what they must receive: broadcasts, notices of loss, and who is online.
 
 import assert from 'node:assert/strict';
 import { createRequire } from 'node:module';
+import type { ChatMessage, Converse } from '../../support/chat-page.ts';
 import { holdsWithin, until } from '../../support/until.ts';
+import { Conversations } from './conversations.ts';
 import { type Instance, logOf } from './deployment.ts';
 import type { Round } from './plan.ts';
 
@@ -10,75 +12,81 @@ const ROOMS = ['lobby', 'attic'];
 const SAY_MS = 200;
 
 interface Socket {
-	readonly connected: boolean;
+	readonly io: { uri: string };
 	on<T>(event: string, listener: (value: T) => void): void;
-	emit(event: 'say', text: string, acknowledge: () => void): void;
+	connect(): void;
 	close(): void;
 }
 
 interface Client {
 	readonly user: string;
 	readonly room: string;
-	readonly server: Instance;
 	readonly socket: Socket;
-	/** The numbers of the messages that it has received, by sender. */
-	readonly received: Map<string, number[]>;
+	readonly say: () => Promise<string>;
+	connection: Connection;
+	/** Whether it has a process only until a new one starts. */
+	isGuest: boolean;
+	isSaying: boolean;
+}
+
+/** The time of a client on one process. */
+class Connection {
+	readonly user: string;
+	readonly room: string;
+	readonly server: Instance;
+	state: 'connecting' | 'open' | 'closed' = 'connecting';
+	/** The texts of the broadcasts. */
+	readonly received = new Set<string>();
 	/** The latest list of its room, and when it arrived. */
-	online: { readonly users: readonly string[]; readonly at: number };
+	online = { users: [] as readonly string[], at: 0 };
 	/** When it was last notified that it may have missed messages. */
-	missedAt: number;
-	isInRoom: boolean;
-	said: number;
+	missedAt = 0;
+
+	constructor(user: string, room: string, server: Instance) {
+		this.user = user;
+		this.room = room;
+		this.server = server;
+	}
 }
 
 /** A message that its server has accepted. */
 interface Said {
 	readonly round: Round;
-	readonly from: Client;
-	readonly number: number;
+	readonly from: Connection;
+	readonly text: string;
 	readonly at: number;
-	/** The clients that were in the room when it was sent. */
-	readonly audience: readonly Client[];
+	/** The connections that were in the room when it was sent. */
+	readonly audience: readonly Connection[];
 }
+
+type Delivery = Said & { readonly to: Connection };
 
 // This file runs as a bundle below test/tools.
 const { io }: { io(url: string, options: object): Socket } = createRequire(import.meta.url)('socket.io-client');
 
 export class Chatters {
 	readonly #clients: Client[] = [];
+	readonly #connections: Connection[] = [];
 	readonly #said: Said[] = [];
+	readonly #conversations: Conversations;
 	readonly #timer: NodeJS.Timeout;
 
-	constructor(currentRound: () => Round) {
+	constructor(converse: Converse, currentRound: () => Round) {
+		this.#conversations = new Conversations(converse);
 		this.#timer = setInterval(() => {
-			for (const client of this.#present) this.#say(client, currentRound());
+			for (const client of this.#clients) if (!client.isSaying) void this.#say(client, currentRound());
 		}, SAY_MS);
 	}
 
-	get #present(): Client[] {
-		return this.#clients.filter(({ isInRoom, socket }) => isInRoom && socket.connected);
+	get #present(): Connection[] {
+		return this.#connections.filter(({ state }) => state === 'open');
 	}
 
-	/** Connects one client for each room. They stay until the server ends. */
+	/** Gives a new process one client in each room: one whose process has ended, or else a new user. */
 	enter(server: Instance): void {
 		for (const room of ROOMS) {
-			const user = `${room}-${this.#clients.length}@${server.name}`;
-			const socket = io(server.url, {
-				transports: ['websocket'],
-				auth: { user, room },
-				reconnection: false,
-				forceNew: true,
-			});
-			const initial = { online: { users: [], at: 0 }, missedAt: 0, isInRoom: false, said: 0 };
-			const client: Client = { user, room, server, socket, received: new Map(), ...initial };
-			this.#clients.push(client);
-			socket.on('welcome', () => (client.isInRoom = true));
-			socket.on('online', (users: string[]) => (client.online = { users, at: Date.now() }));
-			socket.on('missed', () => (client.missedAt = Date.now()));
-			socket.on('message', ({ user: from, text }: { user: string; text: string }) => {
-				if (!client.received.has(from)) client.received.set(from, []);
-				client.received.get(from)!.push(Number(text));
-			});
+			const isFree = (each: Client) => each.room === room && (each.isGuest || each.connection.state === 'closed');
+			this.#connect(this.#clients.find(isFree) ?? this.#newClient(room, server), server, false);
 		}
 	}
 
@@ -87,46 +95,44 @@ export class Chatters {
 		for (const { socket } of this.#clients) socket.close();
 	}
 
-	/** Checks the messages of a round that has ended, and returns the number of deliveries that were required. */
-	async verify(round: Round): Promise<number> {
+	/** Checks that all users see all messages. Those who still have no process become guests of `host`. */
+	async verifyConversations(host: Instance): Promise<void> {
+		for (const client of this.#clients) if (client.connection.state === 'closed') this.#connect(client, host, true);
+		await this.#conversations.verify();
+	}
+
+	/**
+	 * Checks the broadcasts of a round that has ended, and returns the number of deliveries that were required. The
+	 * conversations would not show a fault of the adapter, because the page reads what it has missed from the database.
+	 */
+	async verifyBroadcasts(round: Round): Promise<number> {
 		const due = this.#deliveriesOf(round).filter(({ from, to }) => round.spared(from.server, to.server));
+		// A connection that has ended has missed the last broadcasts, but none before them.
+		const isOvertaken = ({ from, at, to }: Delivery) =>
+			this.#said.some((later) => later.from === from && later.at > at && to.received.has(later.text));
 		const missing = () =>
-			due.filter(({ from, number, to }) => {
-				const received = to.received.get(from.user) ?? [];
-				// A client that was disconnected has missed the last messages, but none before them.
-				return !received.includes(number) && (to.socket.connected || number < (received.at(-1) ?? 0));
-			});
-		const absent = () => this.#clients.filter(({ isInRoom }) => !isInRoom).map(({ user }) => user);
-		await holdsWithin(() => missing().length + absent().length === 0, 15_000, 250);
-		const lost = missing().map(({ from, number, to }) => `${number} of ${from.user} to ${to.user}`);
-		assert.deepEqual(lost, [], '[chat] messages were lost');
-		assert.deepEqual(absent(), [], '[chat] clients could not connect');
-		for (const { user, room, received } of this.#clients)
-			for (const [from, numbers] of received) {
-				const isRight = from.startsWith(room) && numbers.every((number, i) => number > (numbers[i - 1] ?? 0));
-				assert.ok(isRight, `[chat] wrong room or order: ${user} received from ${from}: ${numbers}`);
-			}
+			due.filter((each) => !each.to.received.has(each.text) && (each.to.state === 'open' || isOvertaken(each)));
+		await holdsWithin(() => missing().length === 0, 15_000, 250);
+		assert.deepEqual(missing().map(describe), [], '[chat] broadcasts were lost');
 		return due.length;
 	}
 
-	/** Checks that each message that a connected client has lost was followed by a notice and a warning. Returns their number. */
+	/** Checks that each broadcast that a connected client has lost was followed by a notice and a warning. Returns their number. */
 	async verifyLosses(round: Round): Promise<number> {
 		const deliveries = this.#deliveriesOf(round);
-		const lost = () =>
-			deliveries.filter(({ from, number, to }) => to.socket.connected && !to.received.get(from.user)?.includes(number));
+		const lost = () => deliveries.filter(({ text, to }) => to.state === 'open' && !to.received.has(text));
 		const silent = () => {
 			const warnedAt = new Map(this.#present.map(({ server }) => [server, lastLossWarningOf(server)]));
 			return lost().filter(({ at, to }) => to.missedAt < at || warnedAt.get(to.server)! < at);
 		};
 		await holdsWithin(() => silent().length === 0, 15_000, 250);
-		const unreported = silent().map(({ from, number, to }) => `${number} of ${from.user} to ${to.user}`);
-		assert.deepEqual(unreported, [], '[logs] losses without a warning, or without a notice to the client');
+		assert.deepEqual(silent().map(describe), [], '[logs] losses without a warning, or without a notice to the client');
 		return lost().length;
 	}
 
 	/** The users who were notified since then that they may have missed messages. */
 	notifiedOfLoss(since: number): string[] {
-		return this.#clients.filter(({ missedAt }) => missedAt >= since).map(({ user }) => user);
+		return this.#connections.filter(({ missedAt }) => missedAt >= since).map(({ user }) => user);
 	}
 
 	/** Waits until each client lists exactly the connected clients of its room. Returns when the last list arrived. */
@@ -147,17 +153,50 @@ export class Chatters {
 		return this.verifyOnline(withinMs);
 	}
 
-	#deliveriesOf(round: Round): (Said & { readonly to: Client })[] {
+	#deliveriesOf(round: Round): Delivery[] {
 		const said = this.#said.filter((each) => each.round === round);
 		return said.flatMap((each) => each.audience.map((to) => ({ ...each, to })));
 	}
 
-	#say(from: Client, round: Round): void {
-		const audience = this.#present.filter(({ room }) => room === from.room);
-		const number = ++from.said;
-		const at = Date.now();
-		from.socket.emit('say', `${number}`, () => this.#said.push({ round, from, number, at, audience }));
+	#newClient(room: string, server: Instance): Client {
+		const user = `${room}-${this.#clients.length}`;
+		const options = { transports: ['websocket'], autoConnect: false, reconnection: false, forceNew: true };
+		const socket = io(server.url, { ...options, auth: { user, room } });
+		const say = this.#conversations.enter(user, room, socket);
+		const connection = new Connection(user, room, server);
+		const client: Client = { user, room, socket, say, connection, isGuest: false, isSaying: false };
+		this.#clients.push(client);
+		socket.on('welcome', () => (client.connection.state = 'open'));
+		socket.on('disconnect', () => (client.connection.state = 'closed'));
+		socket.on('online', (users: string[]) => (client.connection.online = { users, at: Date.now() }));
+		socket.on('missed', () => (client.connection.missedAt = Date.now()));
+		socket.on('message', ({ text }: ChatMessage) => client.connection.received.add(text));
+		return client;
 	}
+
+	#connect(client: Client, server: Instance, isGuest: boolean): void {
+		client.socket.close();
+		client.connection = new Connection(client.user, client.room, server);
+		client.isGuest = isGuest;
+		this.#connections.push(client.connection);
+		client.socket.io.uri = server.url;
+		client.socket.connect();
+	}
+
+	/** A user also talks while there is no connection. */
+	async #say(client: Client, round: Round): Promise<void> {
+		const { connection: from } = client;
+		const audience = this.#present.filter(({ room }) => room === from.room);
+		const at = Date.now();
+		client.isSaying = true;
+		const text = await client.say();
+		client.isSaying = false;
+		if (client.connection === from) this.#said.push({ round, from, text, at, audience });
+	}
+}
+
+function describe({ text, to }: Delivery): string {
+	return `${text} to ${to.user} on ${to.server.name}`;
 }
 
 function lastLossWarningOf(server: Instance): number {

@@ -1,9 +1,11 @@
 // The outcome test: runs the chat service under load through the steps of a plan, and checks what its clients see.
 
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Switchboard } from '../../netns/support/switchboard.ts';
 import { type Fault, FaultDriver, type Target } from '../../soak/faults.ts';
+import { converseOf } from '../../support/chat-page.ts';
 import { until } from '../../support/until.ts';
 import { Chatters } from './chatters.ts';
 import { Deployment, type Instance } from './deployment.ts';
@@ -19,7 +21,8 @@ const BUSY_DETECTION_MS = 30_000;
 const setup: Setup = JSON.parse(process.argv[2]!);
 const board = await Switchboard.install(setup);
 const deployment = new Deployment(setup, (instance) => chatters.enter(instance));
-const chatters = new Chatters(() => deployment.round);
+const converse = converseOf(readFileSync(join(setup.program, '../../page/page.js'), 'utf8'));
+const chatters = new Chatters(converse, () => deployment.round);
 const driver = new FaultDriver(setup, board, setup.seed, {
 	...setup,
 	onPartition: (side) => (deployment.round.side = side),
@@ -110,7 +113,8 @@ for (const step of steps()) {
 	lastReport = await take(step, order);
 	const admitted = await limits.verify(round, board.lastCutAt);
 	deployment.round = new Round();
-	const [sent, delivered] = [await requests.verify(round), await chatters.verify(round)];
+	await chatters.verifyConversations(deployment.live[0]!);
+	const [sent, delivered] = [await requests.verify(round), await chatters.verifyBroadcasts(round)];
 	const [written, lost] = [await topics.verify(round), await chatters.verifyLosses(round)];
 	assert.ok(sent > 0 && delivered > 0 && written > 0, 'the clients have sent nothing');
 	await chatters.verifyOnline();
@@ -132,7 +136,7 @@ for (const step of steps()) {
 	const seconds = Math.round((Date.now() - startedAt) / 1_000);
 	const served = `${sent} requests of up to ${requests.slowestMs(round)} ms`;
 	const traffic = `${served}, ${admitted}, ${written} writes, ${delivered} deliveries, ${ran.length} reports`;
-	console.log(`${traffic}, ${lost} reported losses, ${warnings.length} warnings, ${seconds} s`);
+	console.log(`${traffic}, ${lost} lost broadcasts, ${warnings.length} warnings, ${seconds} s`);
 }
 
 limits.stop();
@@ -143,3 +147,4 @@ await Promise.all(deployment.live.map((each) => deployment.stop(each)));
 deployment.readWarnings();
 chatters.stop();
 deployment.balancer[Symbol.dispose]();
+process.exit(); // the clients would repeat their last messages for ever
