@@ -158,6 +158,19 @@ it('a window that was away reads all that it has missed, and a new window the la
 		expect([bob.shown, newcomer.shown]).toEqual([numbers(250), numbers(250).slice(150)]);
 	}));
 
+it('a text waits for an earlier one that was lost with its connection', () =>
+	runCluster({}, async (cluster) => {
+		const { b, ada, bob } = await startChat(cluster);
+		ada.disconnect();
+		const first = ada.say('1');
+		await cluster.sleep(100);
+		ada.connect(b.io);
+		await cluster.sleep(100);
+		await Promise.all([first, ada.say('2')]);
+		await cluster.sleep(1_000);
+		expect([ada.shown, bob.shown]).toEqual([numbers(2), numbers(2)]);
+	}));
+
 it('a message that is said while a window reads the history follows that history', () =>
 	runCluster({}, async (cluster) => {
 		const { database, b, ada, bob } = await startChat(cluster);

@@ -87,6 +87,9 @@ describe.runIf(hasChromium && hasService())('the demonstration', () => {
 		expect(await demo.closed, demo.output).toBe(0);
 		expect(demo.printed.match(/has drained and left/g)).toHaveLength(3);
 		await ada.page.getByText('reconnecting').waitFor();
+		await ada.page.getByLabel('Message').fill('Anyone?');
+		await ada.page.getByRole('button', { name: 'Send' }).click();
+		await ada.page.getByText('Sending: Anyone?').waitFor();
 	});
 
 	it('shows each message once and in one order in all browsers, through a rolling restart and a kill', async () => {
