@@ -1,6 +1,6 @@
 // Which members get a request by key, whose reply counts, and in which order calls are repeated.
 
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { runCluster } from '../../src/testing/index.ts';
 import { beginLeave, errorOf, KEY, type KeyOwners, never, PATIENT, withOwners } from '../support/key-owners.ts';
 
@@ -222,17 +222,52 @@ describe('the first member, while it is only suspect,', () => {
 			expect(await error).toMatchObject({ code: 'MESH_HANDLER_FAILED', message: 'no such user', member: route[0] });
 		}));
 
-	it('does not delay the error of the second one', () =>
+	it.each([
+		['reply', () => 'stored', 'stored'],
+		['own error', () => Promise.reject(new Error('the card is declined')), 'the card is declined'],
+	])('ends the call with its %s after an error of the second one', (_, handler, expected) =>
+		withOwners({}, async ({ cluster, caller, route }) => {
+			const second = vi.fn(() => Promise.reject(new Error('duplicate key')));
+			cluster.node(route[0]).handle('set', handler);
+			cluster.node(route[1]).handle('set', second);
+			cluster.pause(route[0]);
+			const result = caller.requestByKey(KEY, 'set').then(
+				(reply) => [reply.from, reply.text()],
+				({ member, message }) => [member, message],
+			);
+			await cluster.sleep(1_500);
+			cluster.resume(route[0]);
+			expect([await result, second.mock.calls.length]).toEqual([[route[0], expected], 1]);
+		}),
+	);
+
+	it('causes no further attempt if it refuses after an error of the second one', () =>
+		withOwners({}, async (service) => {
+			const { cluster, caller, route } = service;
+			const second = vi.fn(() => Promise.reject(new Error('no such user')));
+			cluster.node(route[0]).handle('set', never);
+			cluster.node(route[1]).handle('set', second);
+			await beginLeave(service, route[0]);
+			cluster.pause(route[0]);
+			const error = errorOf(caller.requestByKey(KEY, 'set'));
+			await cluster.sleep(1_500);
+			cluster.resume(route[0]);
+			expect([(await error).message, second.mock.calls.length]).toEqual(['no such user', 1]);
+		}));
+
+	it.each([
+		[2_000, 2_000],
+		[PATIENT.timeoutMs, 6_000],
+	])('delays the error of the second one, with the timeout %i, by at most %i ms', (timeoutMs, limitMs) =>
 		withOwners({}, async ({ cluster, caller, route }) => {
 			cluster.node(route[1]).handle('set', () => Promise.reject(new Error('no such user')));
 			cluster.vanish(route[0]);
-			const error = await errorOf(caller.requestByKey(KEY, 'set'));
-			expect([error.message, error.member, caller.member(route[0])?.state]).toEqual([
-				'no such user',
-				route[1],
-				'suspect',
-			]);
-		}));
+			const startedAt = cluster.now;
+			const error = await errorOf(caller.requestByKey(KEY, 'set', '', { timeoutMs }));
+			expect([error.message, error.member]).toEqual(['no such user', route[1]]);
+			expect(cluster.now - startedAt).toBeLessThan(limitMs + 10);
+		}),
+	);
 
 	it('takes no room from the repetitions in a Serf cluster', () =>
 		withOwners({ options: { compat: 'serf' } }, async ({ cluster, caller, route }) => {
