@@ -108,17 +108,15 @@ describe('a call', () => {
 			expect(await errorOf(stores.requestByKey(KEY, 'get'))).toMatchObject({ code: 'MESH_STOPPED' });
 		}));
 
-	it('advises waiting, in a group without an owner before the node is ready', () =>
+	it('advises starting an owner for a group that has none, also if it was made before the join', () =>
 		withOwners({ size: 1 }, async ({ cluster }) => {
 			const errors: Promise<MeshError>[] = [];
 			const call = (mesh: Mesh): number => errors.push(errorOf(mesh.group({ role: 'none' }).requestByKey(KEY, 'get')));
 			const late = await cluster.start({ name: 'late' }, call);
 			await late.ready();
 			call(late);
-			expect(await Promise.all(errors)).toMatchObject([
-				{ code: 'MESH_NO_MEMBER', message: expect.stringContaining('await mesh.ready()') },
-				{ code: 'MESH_NO_MEMBER', message: expect.stringContaining('start one') },
-			]);
+			const error = { code: 'MESH_NO_MEMBER', message: expect.stringContaining('start one') };
+			expect(await Promise.all(errors)).toMatchObject([error, error]);
 		}));
 
 	it.each(['leave', 'close'] as const)('rejects after %s of its own node, and leaves no timer', (method) =>

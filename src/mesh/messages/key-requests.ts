@@ -9,6 +9,7 @@ import type { RequestOptions } from '../api/typed-topics.ts';
 import type { Hints } from '../arguments/hints.ts';
 import type { Clock } from '../runtime/clock.ts';
 import type { Scope } from '../runtime/scope.ts';
+import type { EarlyCalls } from './early-calls.ts';
 import { KeyCall, type KeyCallHost, type KeyRequest } from './key-call.ts';
 import { checkTopic, copyData, encodeData } from './message.ts';
 import { limitsOf, type Messages } from './messages.ts';
@@ -20,7 +21,7 @@ export interface KeyRequestsParts {
 	readonly scope: Scope;
 	readonly hints: Hints;
 	readonly messages: Messages;
-	readonly readiness: { readonly isJoining: boolean };
+	readonly early: EarlyCalls;
 	/** False in a Serf cluster, where a request keeps waiting when its member restarts. */
 	readonly restartEndsRequests: boolean;
 	member(name: string): Member | undefined;
@@ -59,6 +60,7 @@ export class KeyRequests implements KeyCallHost {
 			// The caller can change its arguments while an attempt is in flight.
 			const ownKey = isUint8Array(key) ? new Uint8Array(key) : key;
 			const bytes = isUint8Array(data) ? copyData(data) : encodeData(data);
+			if (this.#parts.early.isActive) return this.#hold({ group, key: ownKey, topic, bytes, timeoutMs, signal });
 			if (owner === undefined) throw this.noOwnerError();
 			const call = new KeyCall(this, { group, key: ownKey, topic, bytes, timeoutMs, signal }, owner, this.#serial++);
 			call.index = this.#calls.push(call) - 1;
@@ -100,12 +102,16 @@ export class KeyRequests implements KeyCallHost {
 	}
 
 	noOwnerError(): MeshError {
-		const { scope, readiness } = this.#parts;
-		if (scope.isClosed) return stoppedError();
-		const text = readiness.isJoining
-			? 'this node is not ready, and knows no member of the group that owns keys yet; await mesh.ready() first'
-			: 'no member of the group owns keys; start one with its tags and a weight above 0';
-		return meshError('MESH_NO_MEMBER', text);
+		if (this.#parts.scope.isClosed) return stoppedError();
+		return meshError('MESH_NO_MEMBER', 'no member of the group owns keys; start one with its tags and a weight above 0');
+	}
+
+	#hold({ group, key, topic, ...call }: KeyRequest): Promise<Message> {
+		return this.#parts.early.hold({
+			...call,
+			send: (bytes, rest) => this.request(group, key, topic, bytes, rest),
+			fail: (error) => Promise.reject(error),
+		});
 	}
 
 	#resumeQueued(): void {

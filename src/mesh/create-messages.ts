@@ -1,0 +1,48 @@
+// Assembles the parts of a node that send the messages and requests of the application.
+
+import type { Member } from '../swim/index.ts';
+import type { Hints } from './arguments/hints.ts';
+import type { ChannelHub } from './channels/channel-hub.ts';
+import type { ReadinessWatch } from './membership/readiness.ts';
+import { ChannelMessenger, type ChannelMessengerParts } from './messages/channel-messenger.ts';
+import { EarlyCalls } from './messages/early-calls.ts';
+import { KeyRequests } from './messages/key-requests.ts';
+import { Messages } from './messages/messages.ts';
+import type { Messenger } from './messages/messenger.ts';
+import { RequestTimeouts } from './messages/request-timeouts.ts';
+
+interface Foundation extends ChannelMessengerParts {
+	readonly channelHub: ChannelHub;
+	readonly hints: Hints;
+	readonly readiness: ReadinessWatch;
+	/** Replaces the messenger of the channels in a Serf cluster. */
+	readonly serf: Messenger | undefined;
+}
+
+interface MessageParts {
+	readonly messenger: Messenger;
+	readonly timeouts: RequestTimeouts;
+	readonly early: EarlyCalls;
+	readonly messages: Messages;
+	readonly keyRequests: KeyRequests;
+}
+
+export function createMessages(base: Foundation): MessageParts {
+	const { machine, serf } = base;
+	const { statistics, traces } = base.topics;
+	const { name } = machine.config;
+	const member = (each: string): Member | undefined => machine.member(each);
+	const messenger = serf ?? new ChannelMessenger(base);
+	const timeouts = new RequestTimeouts({ ...base, name });
+	const early = new EarlyCalls(base);
+	const messages = new Messages({ ...base, name, messenger, statistics, timeouts, traces, early, member });
+	const keyRequests = new KeyRequests({
+		...base,
+		messages,
+		early,
+		member,
+		membersRevision: () => machine.membersRevision,
+		restartEndsRequests: !serf,
+	});
+	return { messenger, timeouts, early, messages, keyRequests };
+}
