@@ -1,11 +1,15 @@
 // Assembles the parts of a node that send the messages and requests of the application.
 
+import { weightOf } from '../ring/index.ts';
 import type { Member } from '../swim/index.ts';
 import type { Hints } from './arguments/hints.ts';
 import type { ChannelHub } from './channels/channel-hub.ts';
+import type { Jobs } from './jobs/jobs.ts';
+import type { Commands } from './membership/commands.ts';
 import type { ReadinessWatch } from './membership/readiness.ts';
 import { ChannelMessenger, type ChannelMessengerParts } from './messages/channel-messenger.ts';
 import { EarlyCalls } from './messages/early-calls.ts';
+import { ForwardingLoops } from './messages/forwarding-loops.ts';
 import { KeyRequests } from './messages/key-requests.ts';
 import { Messages } from './messages/messages.ts';
 import type { Messenger } from './messages/messenger.ts';
@@ -13,6 +17,8 @@ import { RequestTimeouts } from './messages/request-timeouts.ts';
 
 interface Foundation extends ChannelMessengerParts {
 	readonly channelHub: ChannelHub;
+	readonly commands: Commands;
+	readonly jobs: Jobs;
 	readonly hints: Hints;
 	readonly readiness: ReadinessWatch;
 	/** Replaces the messenger of the channels in a Serf cluster. */
@@ -40,9 +46,17 @@ export function createMessages(base: Foundation): MessageParts {
 		...base,
 		messages,
 		early,
+		loops: new ForwardingLoops({ name, giveUpKeys: () => giveUpKeys(base) }),
 		member,
 		membersRevision: () => machine.membersRevision,
 		restartEndsRequests: !serf,
 	});
 	return { messenger, timeouts, early, messages, keyRequests };
+}
+
+function giveUpKeys({ machine, commands, jobs, serf }: Foundation): void {
+	// Jobs move with the keys, and in a Serf cluster their next runner cannot wait for the end of a run.
+	if (weightOf(machine.self) === 0 || (serf && jobs.active.length > 0)) return;
+	// If the weight cannot be announced, the leave itself ends the loop.
+	commands.giveUpWeight().catch(() => undefined);
 }

@@ -46,6 +46,40 @@ it('a caller warns of requests that AbortSignal.timeout keeps ending', async () 
 	expect(a.status.messages?.timeouts).toMatchObject([{ member: 'n1', topic: 'poll' }]);
 });
 
+it('the calls of a node that has not joined yet reach the members', async () => {
+	const meshes = await cluster(3);
+	const received: string[] = [];
+	for (const mesh of meshes) {
+		mesh.handle('who', () => undefined);
+		mesh.subscribe('evict', () => received.push(mesh.name));
+	}
+	const mesh = await start('new', { seeds: [at(meshes[0])], weight: 0 });
+	const keys = Array.from({ length: 30 }, (_, i) => i);
+	const replies = Promise.all(keys.map((key) => mesh.requestByKey(key, 'who', '', { timeoutMs: 30_000 })));
+	expect(await mesh.publish('evict')).toEqual({ told: 3, of: 3 });
+	expect((await replies).map(({ from }) => from)).toEqual(keys.map((key) => meshes[0].ring.owner(key)));
+	const brief = await start('brief', { seeds: [at(meshes[0])] });
+	void brief.publish('evict');
+	await brief.leave();
+	expect(received.sort()).toEqual(['n0', 'n0', 'n1', 'n1', 'n2', 'n2']);
+});
+
+it('a handler that forwards a key of its leaving member gets the reply of the successor', async () => {
+	const meshes = await cluster(3, { leaveTimeoutMs: 30_000 });
+	const [caller, owner] = meshes as [Mesh, Mesh];
+	let key = 0;
+	while (caller.ring.owners(key, 2).join() !== 'n1,n2') key++;
+	for (const mesh of meshes)
+		mesh.handle('who', async () => (mesh.owns(key) ? mesh.name : (await mesh.requestByKey(key, 'who')).text()));
+	owner.handle('export', async () => {
+		await Promise.resolve();
+		void owner.leave();
+		return (await caller.requestByKey(key, 'who')).text();
+	});
+	expect((await caller.request('n1', 'export', '', { timeoutMs: 30_000 })).text()).toBe('n2');
+	await owner.leave();
+});
+
 it('a request by key is answered by the successor of an owner that closes while its handler runs', async () => {
 	const meshes = await cluster(3);
 	const [caller] = meshes;

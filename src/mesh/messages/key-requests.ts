@@ -10,6 +10,7 @@ import type { Hints } from '../arguments/hints.ts';
 import type { Clock } from '../runtime/clock.ts';
 import type { Scope } from '../runtime/scope.ts';
 import type { EarlyCalls } from './early-calls.ts';
+import type { ForwardingLoops } from './forwarding-loops.ts';
 import { KeyCall, type KeyCallHost, type KeyRequest } from './key-call.ts';
 import { checkTopic, copyData, encodeData } from './message.ts';
 import { limitsOf, type Messages } from './messages.ts';
@@ -22,6 +23,7 @@ export interface KeyRequestsParts {
 	readonly hints: Hints;
 	readonly messages: Messages;
 	readonly early: EarlyCalls;
+	readonly loops: ForwardingLoops;
 	/** False in a Serf cluster, where a request keeps waiting when its member restarts. */
 	readonly restartEndsRequests: boolean;
 	member(name: string): Member | undefined;
@@ -53,18 +55,20 @@ export class KeyRequests implements KeyCallHost {
 		options?: RequestOptions,
 	): Promise<Message> {
 		try {
-			this.#parts.hints.options('requestByKey', options);
+			const { scope, hints, early, loops } = this.#parts;
+			hints.options('requestByKey', options);
 			const [owner] = group.route(key, 1);
 			checkTopic('requestByKey', topic);
 			const { timeoutMs, signal } = limitsOf(options);
 			// The caller can change its arguments while an attempt is in flight.
 			const ownKey = isUint8Array(key) ? new Uint8Array(key) : key;
 			const bytes = isUint8Array(data) ? copyData(data) : encodeData(data);
-			if (this.#parts.early.isActive) return this.#hold({ group, key: ownKey, topic, bytes, timeoutMs, signal });
+			const request = { group, key: ownKey, topic, bytes, timeoutMs, signal };
+			if (early.isActive) return this.#hold(request);
 			if (owner === undefined) throw this.noOwnerError();
-			const call = new KeyCall(this, { group, key: ownKey, topic, bytes, timeoutMs, signal }, owner, this.#serial++);
+			const call = new KeyCall(this, request, owner, this.#serial++);
 			call.index = this.#calls.push(call) - 1;
-			return call.run();
+			return scope.leaving.aborted ? loops.watch(request, owner.name, call.run()) : call.run();
 		} catch (error) {
 			return Promise.reject(error);
 		}
@@ -103,7 +107,10 @@ export class KeyRequests implements KeyCallHost {
 
 	noOwnerError(): MeshError {
 		if (this.#parts.scope.isClosed) return stoppedError();
-		return meshError('MESH_NO_MEMBER', 'no member of the group owns keys; start one with its tags and a weight above 0');
+		return meshError(
+			'MESH_NO_MEMBER',
+			'no member of the group owns keys; start one with its tags and a weight above 0',
+		);
 	}
 
 	#hold({ group, key, topic, ...call }: KeyRequest): Promise<Message> {
