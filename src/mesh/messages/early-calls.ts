@@ -41,6 +41,7 @@ export class EarlyCalls {
 	readonly #held = new Set<() => void>();
 	#heldBytes = 0;
 	#isReleasing = false;
+	#hasReportedStop = false;
 
 	constructor(parts: EarlyCallsParts) {
 		this.#parts = parts;
@@ -135,8 +136,14 @@ export class EarlyCalls {
 	}
 
 	#reportLoss(topic: string, { code, message }: MeshError): void {
-		const reason = code === 'MESH_BUSY' ? 'queue-full' : 'expired';
-		const because = code === 'MESH_STOPPED' ? STOPPED_TEXT : message;
-		this.#parts.losses.add({ direction: 'outgoing', member: null, topic, reason, because });
+		const { losses } = this.#parts;
+		const loss = { direction: 'outgoing', member: null } as const;
+		if (code !== 'MESH_STOPPED') {
+			losses.add({ ...loss, topic, reason: code === 'MESH_BUSY' ? 'queue-full' : 'expired', because: message });
+		} else if (!this.#hasReportedStop) {
+			// Once for all messages, because a closed node no longer limits its warnings.
+			this.#hasReportedStop = true;
+			losses.add({ ...loss, topic: null, count: 0, reason: 'left', because: STOPPED_TEXT });
+		}
 	}
 }
