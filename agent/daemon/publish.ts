@@ -1,6 +1,6 @@
 // Sends a user event, and reports within a time limit which members have acknowledged it.
 
-import type { Mesh } from '../../src/mesh/index.ts';
+import { internalsOf, type Mesh } from '../../src/mesh/index.ts';
 import type { PublishAnswer } from '../../src/serve/actions/index.ts';
 import { isLive, supports } from '../../src/swim/index.ts';
 import { deferred } from './deferred.ts';
@@ -12,6 +12,11 @@ export async function publishWithin(
 	data: string | undefined,
 	timeoutMs: number,
 ): Promise<PublishAnswer> {
+	// The node holds the message until it knows the members, so they cannot be named here.
+	if (!internalsOf(mesh).readiness.knowsMembers) {
+		const { told = null, of } = await mesh.publish(topic, data, { timeoutMs });
+		return { told, of };
+	}
 	const others = mesh.status.members.filter((member) => isLive(member) && member.name !== mesh.name);
 	const expiry = deferred<void>();
 	const timer = setTimeout(expiry.resolve, timeoutMs);

@@ -3,6 +3,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { getEventListeners } from 'node:events';
 import { describe, expect, it } from 'vitest';
+import { publishWithin } from '../../agent/daemon/publish.ts';
 import type { Mesh } from '../../src/mesh/index.ts';
 import { type NodeOptions, runCluster, type TestCluster } from '../../src/testing/index.ts';
 import type { SimCluster } from '../../src/testing/sim-cluster.ts';
@@ -132,6 +133,13 @@ describe('after the join, an early call', () => {
 			expect(received.map(({ headers }) => headers.order).sort()).toEqual(['first', 'second']);
 		}));
 
+	it('reaches all members if it is the event of an agent with a time limit', () =>
+		withNewNode(async ({ mesh, join }) => {
+			const answer = publishWithin(mesh, 'note', 'deploy', 5_000);
+			await join();
+			expect(await answer).toEqual({ told: 2, of: 2 });
+		}));
+
 	it('is sent although `leave` was called right after it', () =>
 		withNewNode(async ({ cluster, got, warnings }) => {
 			const mesh = await cluster.start({ name: 'brief', seeds: ['a'] }, (brief) => {
@@ -244,11 +252,12 @@ describe('while the node cannot join,', () => {
 	it.each([
 		['leave', 3_000],
 		['close', 0],
-	] as const)('%s ends the calls after %i ms, warns of the messages, and leaves no timer', (method, ms) =>
+	] as const)('%s ends the calls after %i ms, warns once of the messages, and leaves no timer', (method, ms) =>
 		withNewNode(async ({ cluster, mesh, warnings }) => {
 			const startedAt = cluster.now;
 			const options = { timeoutMs: 20_000 };
 			const calls = Promise.allSettled([mesh.publish('note', '', options), mesh.query('ask', '', options)]);
+			for (let i = 0; i < 10; i++) void mesh.send('a', 'note');
 			await mesh[method]();
 			expect(await calls).toMatchObject([{ value: { told: 0 } }, { reason: { code: 'MESH_STOPPED' } }]);
 			expect(cluster.now - startedAt).toBeCloseTo(ms, -2);
