@@ -13,7 +13,7 @@ export function meshStore(
 	function createLayer(config: unknown): L1CacheDriver {
 		const layer = memory.factory(config);
 		const clear = () => layer.clear();
-		// Evictions are lost before the node has joined, and whenever it emits `missed`.
+		// The node gets no evictions before it has joined, and may have lost some when it emits `missed`.
 		if (!mesh.readiness.ready) mesh.ready().then(clear, clear);
 		mesh.on('missed', ({ topic }) => {
 			if (topic === undefined || subscriptions.has(topic)) clear();
@@ -26,7 +26,6 @@ export function meshStore(
 }
 
 function createBus(mesh: Mesh, subscriptions: Map<string, () => void>): BusDriver {
-	const joined = Promise.allSettled([mesh.ready()]);
 	let busId: string;
 	return {
 		setId(id) {
@@ -35,7 +34,7 @@ function createBus(mesh: Mesh, subscriptions: Map<string, () => void>): BusDrive
 		},
 		async publish(channel, payload) {
 			// Not awaited: a stalled member would delay each write by up to 5 s.
-			joined.then(() => mesh.publish(channel, { from: busId, payload })).catch(console.error);
+			mesh.publish(channel, { from: busId, payload }).catch(console.error);
 		},
 		async subscribe<Payload>(channel: string, handler: (payload: Payload) => unknown) {
 			const unsubscribe = mesh.subscribe(channel, (message) => {

@@ -15,11 +15,9 @@ function connect(mesh: Mesh, topic: string, deliver: (name: string, payload: unk
 		const { name, payload } = message.json<{ name: string; payload: unknown }>();
 		deliver(name, payload);
 	});
-	// Until the node has joined, a message would reach no other process. Waiting for one promise keeps the order.
-	const joined = Promise.allSettled([mesh.ready()]);
 	return (name: string, payload: unknown): void => {
 		const json = JSON.stringify({ name, payload });
-		joined.then(() => mesh.publish(topic, json)).catch(console.error);
+		mesh.publish(topic, json).catch(console.error);
 	};
 }
 
