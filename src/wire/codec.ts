@@ -13,6 +13,7 @@ import {
 	type StreamDecoder,
 	type StreamHandler,
 } from '../swim/index.ts';
+import { keyRejection } from './key-rejection.ts';
 import type { Keyring } from './keyring.ts';
 import { labelBytes } from './label.ts';
 import { WIRE_LIMITS, type WireLimits } from './limits.ts';
@@ -179,6 +180,10 @@ class LayeredCodec implements Codec {
 
 	streamError(role: StreamRole, text: string): Uint8Array {
 		return streamError(this.#streamOptions, role, text);
+	}
+
+	streamKeyRejection(): Uint8Array {
+		return keyRejection(this.#streamOptions);
 	}
 
 	decodeTags(meta: Uint8Array): Readonly<Record<string, string>> {

@@ -4,6 +4,7 @@ import { MessageType, type StreamDecoder, type StreamHandler, WireError } from '
 import { ByteSource, type Reading } from './byte-source.ts';
 import { unwrapCompressed } from './compression.ts';
 import { envelopeBytes, FRAME_HEADER_BYTES, openFrame } from './frame.ts';
+import { checkKeyRejection } from './key-rejection.ts';
 import { afterLabel, labelBytes } from './label.ts';
 import { rejectOtherProtocol } from './other-protocol.ts';
 import { type Retained, readBody } from './stream-messages.ts';
@@ -57,6 +58,7 @@ class LayeredDecoder implements StreamDecoder {
 	*#readStream(role: StreamRole): Reading<never> {
 		yield* rejectOtherProtocol(this.#source, role);
 		if (role === 'listener') yield* this.#readLabel();
+		else yield* checkKeyRejection(this.#source, this.#options);
 		for (;;) {
 			yield* this.#source.peek(1);
 			this.#insideMessage = true;
