@@ -2,9 +2,9 @@
 
 import type { Instant } from '../swim/index.ts';
 
-/** A node that cannot join its peers. It acts as a cluster of its own: once ready, it owns every key and runs every job. */
+/** A node that cannot join its peers. If they reject it, it does not become ready. Otherwise it owns every key and runs every job. */
 export interface Isolation {
-	/** Since when the node has been alone. */
+	/** Since when the node has been alone or rejected. */
 	readonly since: Instant;
 	/** The likely cause. Later versions can add values. */
 	readonly cause: 'label' | 'key' | 'version' | 'allow-list' | 'address-family' | 'discovery' | 'refused' | 'no-answer';

@@ -3,6 +3,7 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { callAction } from '../../src/serve/flight/index.ts';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
+import { checkOf, examine } from '../support/doctor.ts';
 import { freePort } from '../support/ports.ts';
 import { until } from '../support/until.ts';
 
@@ -57,6 +58,19 @@ describe('/readyz', () => {
 		expect(await readiness(a)).toEqual({ ready: false, reasons: ['No known peer has answered yet.'] });
 		await untilReady(a);
 		expect(await readiness(a)).toMatchObject({ ready: true, warning: expect.stringContaining('127.0.0.1:9.') });
+	});
+
+	it('returns 503 with the cause for a wrong key, as does the doctor, also if the node is a seed itself', async () => {
+		const keyOf = (byte: number) => ({ LONGBOW_GOSSIP_KEYS: Buffer.alloc(32, byte).toString('base64') });
+		const a = await start('a', [], keyOf(1));
+		const port = await freePort();
+		const b = await start('b', [a.gossip, `127.0.0.1:${port}`], { ...keyOf(2), LONGBOW_GOSSIP_PORT: String(port) });
+		expect(b.gossip).toBe(`127.0.0.1:${port}`);
+		await until('b warns', () => b.log.some((line) => line.includes('this node is rejected')));
+		const cause = expect.stringContaining(`${a.gossip} has another key than this node`);
+		expect(await readiness(b)).toEqual({ ready: false, reasons: [cause] });
+		const peers = checkOf(await examine(['--addr', b.status, '--only', 'peers']), 'peers');
+		expect(peers).toMatchObject({ result: 'fail', text: cause });
 	});
 
 	it('reports a failing discovery provider', async () => {

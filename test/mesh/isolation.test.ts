@@ -26,16 +26,25 @@ describe('a node that cannot join', () => {
 		['key', keys(1), {}, 'encrypts, and this node has no key'],
 		['key', {}, keys(2), 'has no key'],
 		['key', { ...keys(1), label: 'shop' }, keys(1), 'has another key or label'],
-	])('warns of a wrong %s before it is ready (case %#)', (cause, seed, joiner, problem) =>
+	])('warns of a wrong %s within 4 s, and is not ready (case %#)', (cause, seed, joiner, problem) =>
 		withWarnings(async (cluster, warnings) => {
 			await cluster.start({ name: 'a', ...seed });
 			const b = await cluster.start({ name: 'b', seeds: ['10.9.9.9', 'a'], ...joiner });
-			await b.ready();
-			expect(warnings).toEqual([expect.stringContaining(`b: this node is alone, so it owns every key: 10.0.0.1:7946`)]);
+			await cluster.sleep(4_000);
+			expect(warnings).toEqual([expect.stringMatching(/^b: this node is rejected, .*: 10\.0\.0\.1:7946/)]);
 			expect(b.status.isolation).toMatchObject({ cause, problem: expect.stringContaining(problem) });
-			expect(b.readiness.warning).toContain(problem);
+			expect(b.readiness).toEqual({ ready: false, reasons: [expect.stringContaining(problem)] });
 		}),
 	);
+
+	it('warns of another label before it is ready, if it is a seed itself', () =>
+		withWarnings(async (cluster, warnings) => {
+			await cluster.start({ name: 'a', label: 'blog' });
+			const b = await cluster.start({ name: 'b', seeds: ['a', 'b'], label: 'shop' });
+			await b.ready();
+			expect(warnings).toEqual([expect.stringContaining(`b: this node is alone, so it owns every key: 10.0.0.1:7946`)]);
+			expect(b.readiness.warning).toContain('has another label');
+		}));
 
 	it.each<[string, Options, Options, string]>([
 		['refused', {}, { seeds: ['a:7000'] }, '10.0.0.1:7000'],
@@ -87,7 +96,7 @@ describe('a node that cannot join', () => {
 		withWarnings(async (cluster, warnings) => {
 			await cluster.start({ name: 'a', label: 'old' });
 			const b = await cluster.start({ name: 'b', label: 'new', seeds: ['a'] });
-			await b.ready();
+			await cluster.until(() => warnings.length === 1);
 			await cluster.restart('a', { label: 'new' });
 			await b.ready({ members: 2 });
 			expect([b.status.isolation, b.readiness.warning]).toEqual([undefined, undefined]);

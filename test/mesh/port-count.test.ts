@@ -143,7 +143,8 @@ it.each([[[]], [['web']], [['10.0.0.1', '10.0.0.1:7948']]])(
 it('an incompatible peer is reported at the port that it uses', async () => {
 	const warnings = await warningsOf(async (cluster) => {
 		await cluster.start({ name: 'far', port: 7948, label: 'other' });
-		await (await cluster.start({ ...WEB, seeds: ['far'], label: 'shop' })).ready();
+		const mesh = await cluster.start({ ...WEB, seeds: ['far'], label: 'shop' });
+		await cluster.until(() => mesh.status.isolation);
 	});
 	expect(warnings).toEqual([expect.stringContaining(':7948 has another label')]);
 });

@@ -162,7 +162,7 @@ describeInNamespaces('the program for production', () => {
 			const listens = async () => !(await platform.get(pod, '/readyz')).includes('ECONNREFUSED');
 			expect(await holdsWithin(listens, 4_000, 250)).toBe(false);
 			expect(running.stdout).toBe('');
-			expect(running.stderr).toContain('has another key or label than this node');
+			expect(running.stderr).toContain(`has another key ${'MESH_KEYS' in change ? '' : 'or label '}than this node`);
 		}
 		await platform.agree(pods);
 	});

@@ -25,20 +25,30 @@ const ADVICE = {
 	refused: 'check the host and the port, and that the peer is running',
 	'no-answer': 'check the host and the port, firewalls, and that keys, label and allow lists are those of the peers',
 } as const;
+const SAME_LABEL_ADVICE = 'give all members the same keys, and each cluster its own label';
 
-/** The texts are those of memberlist's stream errors, which this implementation uses too. The first match counts. */
+/** The texts are those of key rejections, and of memberlist's stream errors. The first match counts. */
 const REJECTIONS: readonly (readonly [reason: RegExp, cause: keyof typeof ADVICE, problem: string])[] = [
 	[/rejected by the peer: the label/, 'label', 'has another label than this node'],
-	[/encryption is not configured/, 'key', 'encrypts, and this node has no key'],
+	[/the peer has another key/, 'key', 'has another key than this node'],
+	[/the peer has no key/, 'key', 'has no key'],
+	[/this node has no key|encryption is not configured/, 'key', 'encrypts, and this node has no key'],
 	[/is not encrypted/, 'key', 'has no key, or is not a gossip port'],
 	[/decrypt/, 'key', 'has another key or label than this node'],
 	[/(protocol|delegate) version/, 'version', 'has no protocol version in common with this node'],
 ];
 
 /** A peer has responded, and shown that it cannot form a cluster with this node. */
-export function incompatiblePeer({ address, reason = '' }: JoinAnswer): Cause | undefined {
+export function incompatiblePeer(answer: JoinAnswer): Cause | undefined {
+	const { address, reason = '' } = answer;
 	const [, cause, problem] = REJECTIONS.find(([pattern]) => pattern.test(reason)) ?? [];
-	return cause && causeOf(cause, `${formatAddress(address)} ${problem}`);
+	const found = cause && causeOf(cause, `${formatAddress(address)} ${problem}`);
+	return found && hasSameLabel(answer) ? { ...found, advice: SAME_LABEL_ADVICE } : found;
+}
+
+/** The peer has said that only the keys differ. */
+export function hasSameLabel({ reason = '' }: JoinAnswer): boolean {
+	return reason.includes('tcp: same label, but ');
 }
 
 const OTHER_PROTOCOL = 'answers with another protocol';

@@ -21,6 +21,7 @@ import {
 	silentPeer,
 	wrongPort,
 } from './isolation-causes.ts';
+import type { RejectionWatch } from './rejections.ts';
 import type { Siblings } from './siblings.ts';
 
 export interface IsolationParts {
@@ -28,6 +29,7 @@ export interface IsolationParts {
 	readonly status: StatusSource;
 	readonly ports: PortRange | undefined;
 	readonly siblings: Siblings | undefined;
+	readonly rejections: Pick<RejectionWatch, 'isRejected' | 'isolation' | 'note'>;
 	discovery(): readonly DiscoveryHealth[];
 	boundHost(): string;
 	isItself(peer: Address): boolean;
@@ -74,7 +76,12 @@ export class IsolationWatch {
 	}
 
 	get isolation(): Isolation | undefined {
-		return this.#alone?.isolation;
+		const { rejections, isMember } = this.#parts;
+		return (isMember() ? rejections.isolation : undefined) ?? this.#alone?.isolation;
+	}
+
+	get isAlone(): boolean {
+		return this.#alone !== undefined;
 	}
 
 	/** A discovered peer on another host, while the node knows only its siblings. */
@@ -84,6 +91,7 @@ export class IsolationWatch {
 
 	/** Processes the next event of the node, after the ring has. */
 	note(event: MeshEvent): void {
+		this.#parts.rejections.note(event);
 		if (event.type === 'state') this.#followMembers();
 		const alone = this.#alone;
 		if (alone === undefined || event.type !== 'rejected') return;
@@ -121,14 +129,14 @@ export class IsolationWatch {
 	}
 
 	#check(alone: Period): void {
-		const { scope, status, discovery, isMember } = this.#parts;
+		const { scope, status, discovery, rejections, isMember } = this.#parts;
 		alone.checks++;
 		const peers = discovery().flatMap(({ addresses }) => addresses.filter((address) => this.#isPeer(address)));
 		alone.missingHost = this.#hasHadSiblings ? peers[0] : undefined;
 		const current = new Set(peers.flatMap((peer) => addressesOfSeed(peer, this.#parts.ports)).map(formatAddress));
 		for (const address of alone.answers.keys()) if (!current.has(address)) alone.answers.delete(address);
 		if (alone.rejected && alone.checks - alone.rejected.last > REJECTED_GAP_CHECKS) delete alone.rejected;
-		const found = isMember() ? this.#likelyCause(alone, peers) : undefined;
+		const found = isMember() && !rejections.isRejected ? this.#likelyCause(alone, peers) : undefined;
 		alone.isolation = found && {
 			since: alone.since,
 			cause: found.cause,

@@ -49,6 +49,7 @@ class Node {
 			standsForSelf: () => false,
 			hasOtherSources: false,
 			missingHost: () => undefined,
+			rejections: { isRejected: false, check: () => undefined },
 			awaitsListing: () => {
 				this.listingChecks++;
 				return false;

@@ -48,10 +48,23 @@ export class Hosts {
 
 	/** Starts all workers at about the same time, as a process manager does. */
 	boot(host: Host, expected: Expected, options: Partial<NodeOptions> = {}): Promise<Mesh[]> {
+		return this.#forEachWorker(() => this.startWorker(host, expected, options));
+	}
+
+	/** Like `boot`, but does not wait until the workers are ready. */
+	launch(host: Host, options: Partial<NodeOptions>): Promise<Mesh[]> {
+		return this.#forEachWorker(() => this.#start(host, options));
+	}
+
+	get hasTcp(): boolean {
+		return this.#options.streams === true;
+	}
+
+	#forEachWorker(startOne: () => Promise<Mesh>): Promise<Mesh[]> {
 		const spreadMs = this.#world.pick([1, 50, 400]);
 		const start = async (): Promise<Mesh> => {
 			await this.#world.cluster.sleep(this.#world.below(spreadMs));
-			return this.startWorker(host, expected, options);
+			return startOne();
 		};
 		return Promise.all(Array.from({ length: this.size }, start));
 	}
@@ -59,11 +72,15 @@ export class Hosts {
 	/** Resolves when it is ready. */
 	async startWorker(host: Host, expected: Expected, options: Partial<NodeOptions> = {}): Promise<Mesh> {
 		const world = this.#world;
-		const mesh = await world.cluster.start({ ...this.#options, ...host, ...this.#peers(), ...options });
+		const mesh = await this.#start(host, options);
 		await mesh.ready();
 		const unknown = unknownTo(mesh, expected);
 		world.check('not-ready-alone', unknown.length === 0, `${mesh.name} is ready without ${unknown}`);
 		return mesh;
+	}
+
+	#start(host: Host, options: Partial<NodeOptions>): Promise<Mesh> {
+		return this.#world.cluster.start({ ...this.#options, ...host, ...this.#peers(), ...options });
 	}
 
 	#peers(): Pick<NodeOptions, 'seeds' | 'discovery'> {
