@@ -18,6 +18,7 @@ function readByteByByte(options: Partial<CodecOptions>, bytes: Uint8Array): void
 it.each([
 	['the peer has another key', { keyring: keyringOf(1) }, { keyring: keyringOf(2) }],
 	['this node has no key', { keyring: keyringOf(1) }, {}],
+	['this node sends clear text', { keyring: keyringOf(1) }, { keyring: keyringOf(1), verifyOutgoing: false }],
 	['the peer has no key', {}, { keyring: keyringOf(2) }],
 ])('a dialer learns that the label is the same, but %s', (problem, listener, dialer) => {
 	const response = codecOf(listener).streamKeyRejection();

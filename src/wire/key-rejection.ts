@@ -22,10 +22,16 @@ export function keyRejection({ keyring }: StreamOptions): Uint8Array {
  * Checks the start of a response, and consumes nothing. It only compares bytes, because they are not authenticated.
  * @throws {WireError} `cannot-decrypt` for a key rejection.
  */
-export function* checkKeyRejection(source: ByteSource, { keyring }: StreamOptions): Reading<void> {
+export function* checkKeyRejection(source: ByteSource, options: StreamOptions): Reading<void> {
 	const reject = (problem: string): WireError => new WireError('cannot-decrypt', `same label, but ${problem}`);
 	if (yield* startsWith(source, NO_KEY)) throw reject('the peer has no key');
-	if (yield* startsWith(source, OTHER_KEY)) throw reject(keyring ? 'the peer has another key' : 'this node has no key');
+	if (yield* startsWith(source, OTHER_KEY)) throw reject(mismatchOf(options));
+}
+
+/** Why a listener that has a key could not decrypt the message of this dialer. */
+function mismatchOf({ keyring, verifyOutgoing }: StreamOptions): string {
+	if (keyring === undefined) return 'this node has no key';
+	return verifyOutgoing ? 'the peer has another key' : 'this node sends clear text';
 }
 
 /** Waits only while the bytes match, because another response can be shorter. */

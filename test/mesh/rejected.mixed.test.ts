@@ -47,6 +47,7 @@ describe('a node that its cluster rejects', () => {
 		['another key', RIGHT, { ...WRONG, seeds: ALL }, 'has another key than this node'],
 		['another label', RIGHT, { ...RIGHT, label: 'shpo' }, 'has another key or label than this node'],
 		['no key', RIGHT, { label: 'shop', seeds: ALL }, 'encrypts, and this node has no key'],
+		['clear text', RIGHT, { ...RIGHT, verifyOutgoing: false, seeds: ALL }, 'accepts no clear text'],
 		['the only key', { label: 'shop' }, { ...RIGHT, seeds: ALL }, 'has no key'],
 		['another key and no label', { keys: [key(1)] }, { keys: [key(2)], seeds: ALL }, 'has another key'],
 		['another label and no key', { label: 'shop' }, { label: 'shpo' }, 'has another label'],
@@ -113,6 +114,14 @@ describe('a node that its cluster rejects', () => {
 			await allReady(cluster, [await cluster.restart('a')]);
 			await cluster.sleep(LONG_MS);
 			expect(isReady(x!)).toBe(false);
+		}));
+
+	it('never becomes ready beside a single node with another key that starts at the same moment', () =>
+		run(async (cluster) => {
+			const a = await cluster.start({ name: 'a', ...RIGHT, seeds: ['10.0.0.1', '10.0.0.2'] });
+			const x = await cluster.start({ name: 'x', ...WRONG, seeds: ['10.0.0.1', '10.0.0.2'] });
+			await cluster.sleep(3 * LONG_MS);
+			expect([a, x].every(isReady)).toBe(false);
 		}));
 
 	it('joins once it has the key of the cluster', () =>

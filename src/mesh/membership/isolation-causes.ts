@@ -31,6 +31,7 @@ const SAME_LABEL_ADVICE = 'give all members the same keys, and each cluster its 
 const REJECTIONS: readonly (readonly [reason: RegExp, cause: keyof typeof ADVICE, problem: string])[] = [
 	[/rejected by the peer: the label/, 'label', 'has another label than this node'],
 	[/the peer has another key/, 'key', 'has another key than this node'],
+	[/this node sends clear text/, 'key', 'accepts no clear text, and this node has verifyOutgoing: false'],
 	[/the peer has no key/, 'key', 'has no key'],
 	[/this node has no key|encryption is not configured/, 'key', 'encrypts, and this node has no key'],
 	[/is not encrypted/, 'key', 'has no key, or is not a gossip port'],
