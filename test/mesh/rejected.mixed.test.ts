@@ -59,6 +59,7 @@ describe('a node that its cluster rejects', () => {
 				mesh.own('consumer', () => void runs++);
 				mesh.schedule('invoices', 1_000, () => void runs++);
 			});
+			await cluster.until(() => x.readiness.reasons[0]?.includes(problem), { timeoutMs: 1_000 });
 			await cluster.sleep(LONG_MS);
 			expect(runs).toBe(0);
 			expect(x.readiness).toEqual({ ready: false, reasons: [expect.stringContaining(problem)] });
@@ -133,6 +134,15 @@ describe('a node that its cluster rejects', () => {
 			expect([x!.members.length, x!.status.isolation]).toEqual([4, undefined]);
 		}));
 
+	it('stops counting a peer that has restarted with its key, and joined it', () =>
+		run(async (cluster) => {
+			await running(cluster, OLD, RIGHT);
+			const a = await cluster.restart('a', WRONG);
+			await cluster.sleep(10_000);
+			expect(isReady(a)).toBe(false);
+			await allReady(cluster, [a, await cluster.restart('b', WRONG)]);
+		}));
+
 	it('becomes ready at once when discovery no longer lists the peers', () =>
 		run(async (cluster) => {
 			const addresses = (await running(cluster, OLD, RIGHT)).map(({ address }) => address);
@@ -164,17 +174,21 @@ describe('a cluster starts without delay', () => {
 		['another label and the same key', RIGHT, { ...RIGHT, label: 'blog' }],
 		['another label, without keys', { label: 'shop' }, { label: 'blog' }],
 		['another key, among Serf nodes', { compat: 'serf', keys: [key(1)] }, { compat: 'serf', keys: [key(2)] }],
-	])('beside a larger one with %s, also if only its first node is a seed', (_, ours, theirs) =>
+	])('beside a larger one with %s, as a single seed, and with a node that is none', (_, ours, theirs) =>
 		run(async (cluster) => {
 			await running(cluster, OLD, theirs);
-			await allReady(cluster, await startAll(cluster, ['x', 'y'], { ...ours, seeds: [...OLD, 'x'] }));
+			const start = (names: string[]) => startAll(cluster, names, { ...ours, seeds: [...OLD, 'x'] });
+			await allReady(cluster, await start(['x']));
+			cluster.kill('x');
+			await allReady(cluster, [await cluster.restart('x'), ...(await start(['y']))]);
 		}),
 	);
 
 	it('beside a service with another key that shares its host and its ports', () =>
 		run(async (cluster) => {
 			const host = { ip: '10.1.0.1', portCount: 4, seeds: ['10.1.0.1'] };
-			await running(cluster, ['blog'], { ...host, keys: [key(1)] });
+			await running(cluster, ['blog', 'blog'], { ...host, keys: [key(1)] });
+			await cluster.node('blog-7946').leave();
 			await allReady(cluster, await startAll(cluster, ['shop'], { ...host, keys: [key(2)] }));
 		}));
 

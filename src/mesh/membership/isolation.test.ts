@@ -20,7 +20,7 @@ function problemAfter(sizes: readonly number[], reasons: readonly string[], seco
 		scope: { after, warn: () => undefined },
 		status: { ring, now: () => 0 },
 		discovery: () => [{ addresses }],
-		rejections: { note: () => undefined },
+		rejections: { isRejected: false },
 		isItself: () => false,
 		isMember: () => true,
 	} as unknown as IsolationParts);

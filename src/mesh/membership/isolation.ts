@@ -29,7 +29,7 @@ export interface IsolationParts {
 	readonly status: StatusSource;
 	readonly ports: PortRange | undefined;
 	readonly siblings: Siblings | undefined;
-	readonly rejections: Pick<RejectionWatch, 'isRejected' | 'isolation' | 'note'>;
+	readonly rejections: Pick<RejectionWatch, 'isRejected' | 'isolation'>;
 	discovery(): readonly DiscoveryHealth[];
 	boundHost(): string;
 	isItself(peer: Address): boolean;
@@ -91,7 +91,6 @@ export class IsolationWatch {
 
 	/** Processes the next event of the node, after the ring has. */
 	note(event: MeshEvent): void {
-		this.#parts.rejections.note(event);
 		if (event.type === 'state') this.#followMembers();
 		const alone = this.#alone;
 		if (alone === undefined || event.type !== 'rejected') return;

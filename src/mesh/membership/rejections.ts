@@ -7,9 +7,7 @@ import {
 	addressesOfSeed,
 	formatAddress,
 	type Instant,
-	isLive,
 	type JoinAnswer,
-	type MeshEvent,
 	type PortRange,
 } from '../../swim/index.ts';
 import type { Scope } from '../runtime/scope.ts';
@@ -73,12 +71,6 @@ export class RejectionWatch {
 		const at = status.now();
 		if (cause) this.#rejections.set(address, { cause, hasSameLabel: hasSameLabel(answer), at });
 		else if (last && (answer.ok || at - last.at > KEPT_MS)) this.#rejections.delete(address);
-	}
-
-	/** Processes the next event of the node. */
-	note(event: MeshEvent): void {
-		if (this.#rejections.size > 0 && event.type === 'state' && isLive(event.member))
-			this.#rejections.delete(formatAddress(event.member.address));
 	}
 
 	/** Call it at each check of readiness. Returns a sentence if the node must keep waiting. */
