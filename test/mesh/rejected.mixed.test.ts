@@ -97,6 +97,14 @@ describe('a node that its cluster rejects', () => {
 		}),
 	);
 
+	it('sends no request, not even to a second one', () =>
+		run(async (cluster) => {
+			await running(cluster, OLD, RIGHT);
+			const meshes = await running(cluster, ['x', 'y'], { ...WRONG, seeds: ALL });
+			for (const mesh of meshes) mesh.handle('order', () => 'stored');
+			await expect(meshes[0]!.requestByKey('key', 'order')).rejects.toThrow('This node is rejected');
+		}));
+
 	it('waits if only the last of many addresses answers', () =>
 		run(async (cluster) => {
 			await running(cluster, ['a'], RIGHT);
