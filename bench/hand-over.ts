@@ -9,7 +9,7 @@ import { Report, type Row, round } from './support/report.ts';
 
 const KEY = Buffer.alloc(32, 1);
 
-/** Writes keys that `leaver` owns. Returns the first, which it hands over last. */
+/** Writes keys that `leaver` owns. Returns the one that it hands over last. */
 async function fill(client: Mesh, count: number, valueBytes: number): Promise<string> {
 	const keys: string[] = [];
 	for (let i = 0; keys.length < count; i++) if (client.ring.owner(`key-${i}`) === 'leaver') keys.push(`key-${i}`);
@@ -17,7 +17,7 @@ async function fill(client: Mesh, count: number, valueBytes: number): Promise<st
 	const put = (key: string) => client.request('leaver', 'put', { key, value, writtenAt: Date.now() });
 	const atOnce = Math.ceil(50_000 / valueBytes);
 	for (let i = 0; i < count; i += atOnce) await Promise.all(keys.slice(i, i + atOnce).map(put));
-	return keys[0] as string;
+	return keys.at(-1) as string;
 }
 
 async function measure(streams: boolean, keys: number, valueBytes: number): Promise<Row> {

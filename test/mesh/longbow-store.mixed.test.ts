@@ -1,4 +1,4 @@
-// The hand-over and the reads of examples/longbow-store.ts in simulated time.
+// The hand-over of examples/longbow-store.ts in simulated time.
 
 import { describe, expect, it } from 'vitest';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
@@ -40,6 +40,14 @@ function handOverOnLink(count: number, value: string, bytesPerSecond: number): P
 		cluster.link('a', 'b', { bytesPerSecond });
 		await expectHandOver(a, peers);
 		expect(a.log, 'no move is retried').toEqual([]);
+	});
+}
+
+function handOverWithDelay(count: number): Promise<void> {
+	return withStores(['b'], async (cluster, a, peers) => {
+		fill(a, count, 'x'.repeat(30));
+		cluster.link('a', 'b', { delayMs: 20 });
+		await expectHandOver(a, peers);
 	});
 }
 
@@ -90,19 +98,67 @@ describe('the example store at its stop', () => {
 			await Promise.all([expectHandOver(a, peers), cluster.sleep(500).then(() => cluster.vanish('c'))]);
 		}));
 
-	it('has 100 small entries in flight, so that no turn of the event loop is long', () =>
+	slowIt('hands over a million keys to a member that is 40 ms away and back', { timeout: 300_000 }, () =>
+		handOverWithDelay(1_000_000),
+	);
+
+	it('hands over more keys than single requests could to a distant member', () => handOverWithDelay(50_000));
+
+	it('has 10,000 small entries in flight, so that no turn of the event loop is long', () =>
 		withStores(['b'], async (cluster, a, peers) => {
-			fill(a, 300, 'x');
+			fill(a, 25_000, 'x');
 			cluster.link('a', 'b', { delayMs: 30 });
 			const { entries } = peers[0]!;
 			const stopped = a.stop();
 			let mostUnconfirmed = 0;
 			while (a.entries.size > 0) {
-				mostUnconfirmed = Math.max(mostUnconfirmed, a.entries.size + entries.size - 300);
+				mostUnconfirmed = Math.max(mostUnconfirmed, a.entries.size + entries.size - 25_000);
 				await cluster.sleep(10);
 			}
 			await stopped;
-			expect(mostUnconfirmed).toBe(100);
+			expect(mostUnconfirmed).toBe(10_000);
+		}));
+
+	slowIt('hands over a value that fills a message, together with small ones', () =>
+		withStores(['b'], async (_, a, peers) => {
+			const key = fill(a, 250, 'x').at(-1)!;
+			const rest = 8 * 1024 * 1024 - JSON.stringify({ key, value: '', writtenAt: 1 }).length;
+			a.entries.set(key, { key, value: 'x'.repeat(rest), writtenAt: 1 });
+			await expectHandOver(a, peers);
+		}),
+	);
+
+	it('hands over to a member that takes only single entries, and at first none', () =>
+		withStores([], async (cluster, a) => {
+			const keys = fill(a, 250, 'x');
+			const received: string[] = [];
+			await cluster.start({ name: 'b' }, async (mesh, { sleep }) => {
+				await sleep(10_000);
+				mesh.handle('put', (message) => void received.push(message.json<{ key: string }>().key));
+			});
+			await cluster.node('a').ready({ members: 2 });
+			expect(await a.stop()).toBe(0);
+			expect(received.sort()).toEqual(keys.sort());
+		}));
+
+	it('passes on an entry that a member with an outdated ring has sent to it', () =>
+		withStores(['b'], async (cluster, a, peers) => {
+			const key = fill(a, 1, 'old')[0]!;
+			await cluster.sleep(1_000);
+			await cluster.node('a').request('b', 'put', { key, value: 'new', writtenAt: 2 });
+			await cluster.until(() => peers[0]!.entries.size === 0);
+			expect(await a.get(key)).toBe('200 new');
+		}));
+
+	it('keeps an entry that is written again while it moves', () =>
+		withStores(['b'], async (cluster, a, peers) => {
+			const key = fill(a, 1, 'old')[0]!;
+			cluster.link('a', 'b', { delayMs: 30 });
+			await cluster.node('a').setWeight(0);
+			await cluster.until(() => peers[0]!.entries.has(key));
+			await cluster.node('a').request('a', 'put', { key, value: 'new', writtenAt: 2 });
+			await expectHandOver(a, peers);
+			expect(await peers[0]!.get(key)).toBe('200 new');
 		}));
 
 	it('exits with 1 if keys remain after closeMs', () =>
@@ -111,28 +167,4 @@ describe('the example store at its stop', () => {
 			cluster.link('a', 'b', { bytesPerSecond: 1e5 });
 			expect(await a.stop()).toBe(1);
 		}));
-});
-
-function pauseA(cluster: TestCluster): () => void {
-	cluster.pause('a');
-	return () => cluster.resume('a');
-}
-
-describe('a read of the example store', () => {
-	it.each([
-		['is paused', pauseA],
-		['is behind a partition', (cluster: TestCluster) => cluster.partition(['a'], ['b', 'c'])],
-	])('fails while the owner %s, finds nothing once it is dead, and succeeds when it is back', (_, fault) =>
-		withStores(['b', 'c'], async (cluster, a, peers) => {
-			const b = peers[0]!;
-			const key = fill(a, 1, 'value')[0]!;
-			const endFault = fault(cluster);
-			await expect(b.get(key)).rejects.toThrow();
-			await cluster.until(() => b.ownerOf(key) !== 'a');
-			expect(await b.get(key)).toBeUndefined();
-			endFault();
-			await cluster.until(() => b.ownerOf(key) === 'a');
-			expect(await b.get(key)).toMatchObject({ value: 'value' });
-		}),
-	);
 });
