@@ -86,8 +86,9 @@ export class Departures {
 	#heir(job: Job, departure: Departure): string | undefined {
 		const { name, mayRun } = this.#context;
 		if (!departure.isLatest || this.#context.tasksOf(job.id).some(({ term, isActive }) => term || isActive)) return;
-		// A node that leaves is still the runner in its own view.
-		const heir = job.runner !== name ? job.runner : mayRun ? undefined : this.#standIns.successor(job);
+		// A node that leaves is still the runner in its own view. If it is a borrower, only the owner knows who is next.
+		const isLeavingOwner = !mayRun && job.owner === name;
+		const heir = job.runner !== name ? job.runner : isLeavingOwner ? this.#standIns.successor(job) : undefined;
 		if (heir === undefined) return undefined;
 		departure.isLatest = false;
 		departure.notified.add(heir);
