@@ -1,14 +1,17 @@
 // The first seeds of the search for stand-ins, and proof that it fails when a safety rule is removed.
 
 import { expect, it } from 'vitest';
-import { seedsOfSuite } from '../support/slow.ts';
+import { casesOfSuite, seedsOfSuite } from '../support/slow.ts';
 import { testMutants } from './mutants.ts';
 import { runStandInSeed } from './stand-in-seed.ts';
 
 // Every fourth seed needs the git history, which `npm test` does not.
-it.each(seedsOfSuite(24, 2))('seed %i breaks no invariant of stand-ins', async (seed) => {
-	await expect(runStandInSeed(seed)).resolves.toBeUndefined();
-});
+it.each([...seedsOfSuite(24, 2), ...casesOfSuite([491, 504], 0)])(
+	'seed %i breaks no invariant of stand-ins',
+	async (seed) => {
+		await expect(runStandInSeed(seed)).resolves.toBeUndefined();
+	},
+);
 
 testMutants({ file: 'stand-in-seed.ts', run: runStandInSeed, seeds: 150 }, [
 	[

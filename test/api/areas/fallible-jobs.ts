@@ -123,9 +123,10 @@ export class FallibleJobs implements Area {
 		}
 		const throws = this.#throws(first, key);
 		// An owner of the release reports a failure only between its attempts.
-		for (const [{ id }, { failure, downSince }] of throws && isReleased(first) ? [] : this.#statuses(key)) {
+		for (const [{ id }, status] of throws && isReleased(first) ? [] : this.#statuses(key)) {
+			const { failure, downSince } = status;
 			const isTrue = throws ? failure?.member === first.name && downSince !== undefined : downSince === undefined;
-			world.check('failing-job-is-down', isTrue, `${id} shows ${key} with ${JSON.stringify({ failure, downSince })}`);
+			world.check('failing-job-is-down', isTrue, `${id} shows ${key} with ${JSON.stringify(status)}`);
 		}
 		if (throws) return second !== undefined && !this.#problem(key, second, 'retry');
 		const problem = this.#problem(key, first, 'not-registered');
