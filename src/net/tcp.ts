@@ -13,6 +13,8 @@ import { STREAM_DEFAULTS, type StreamOptions, type StreamOutput, type Streams, s
 const CLOSE_TIMEOUT_MS = 500;
 /** A write of this size is usually followed by more, and they can share one system call. */
 const CORK_BYTES = 60_000;
+/** The errors of a write to a connection that the peer has reset. */
+const RESET_CODES: readonly string[] = ['ECONNRESET', 'EPIPE'];
 
 interface Stream {
 	readonly id: StreamId;
@@ -23,6 +25,8 @@ interface Stream {
 	peerEnded: boolean;
 	/** The host towards whose limit an accepted stream counts. */
 	countsFor?: string | undefined;
+	/** A write has found the connection reset. That is reported after the data that arrived before. */
+	writeError?: Error;
 }
 
 export class TcpStreams implements Streams {
@@ -206,10 +210,11 @@ export class TcpStreams implements Streams {
 		const stream: Stream = { id, socket, ended: false, peerEnded: false };
 		this.#streams.set(id, stream);
 		this.#sockets.add(socket);
+		readOnAfterReset(stream);
 		socket.on('data', (chunk: Buffer) => {
 			if (this.#knows(stream)) this.#deliver({ type: 'data', stream: id, bytes: plainBytes(chunk) });
 		});
-		socket.on('end', () => this.#peerEnded(stream));
+		socket.on('end', () => (stream.writeError ? socket.destroy(stream.writeError) : this.#peerEnded(stream)));
 		socket.on('error', (error) => this.#fail(stream, errorCode(error)));
 		socket.on('close', () => {
 			this.#uncount(stream);
@@ -239,6 +244,24 @@ export class TcpStreams implements Streams {
 	#forgetWhenDone({ id, ended, peerEnded }: Stream): void {
 		if (ended && peerEnded) this.#streams.delete(id);
 	}
+}
+
+/**
+ * Node.js destroys a socket when a write fails, and with it the last data of a peer that has exited. It has no option
+ * for that, so the error is kept from it.
+ */
+function readOnAfterReset(stream: Stream): void {
+	const { socket } = stream;
+	const { _write: write, _writev: writev } = socket;
+	const filtered =
+		(done: (error?: Error | null) => void) =>
+		(error?: Error | null): void => {
+			const readsOn = error && !socket.readableEnded && RESET_CODES.includes(errorCode(error));
+			if (readsOn) stream.writeError ??= error;
+			done(readsOn ? null : error);
+		};
+	socket._write = (chunk, encoding, done) => write.call(socket, chunk, encoding, filtered(done));
+	if (writev) socket._writev = (chunks, done) => writev.call(socket, chunks, filtered(done));
 }
 
 // libuv cannot reset a connection that is being established or half-closed, and would leave it open. Close it
