@@ -79,6 +79,12 @@ class Tiers<Key> {
 		return [...(this.#tiers[0]?.keys() ?? [])];
 	}
 
+	/** Drops the oldest of the messages that have been sent most often. */
+	dropOne(): void {
+		const [key] = this.#tiers.findLast(({ size }) => size > 0)!.keys();
+		this.delete(key!);
+	}
+
 	/** Puts a message that has never been sent before all others. */
 	moveToFront(key: Key): void {
 		const broadcast = this.#tiers[0]?.get(key);
@@ -203,6 +209,14 @@ export class BroadcastQueue {
 	/** Drops the queued update about a member. */
 	forget(member: Slot): void {
 		this.#updateTiers.delete(member);
+	}
+
+	/**
+	 * Makes room for an application message on a node that is alone, whose queue nobody empties. Half of the queue stays
+	 * free for the time after a join.
+	 */
+	trimUserMessages(): void {
+		while (this.#userTiers.size >= Math.max(1, this.#userLimit / 2)) this.#userTiers.dropOne();
 	}
 
 	/**
