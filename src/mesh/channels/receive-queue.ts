@@ -32,6 +32,8 @@ export class ReceiveQueue {
 	readonly dropped: DroppedRanges = new DroppedRanges();
 	/** Stream position of the record that `next` has returned. */
 	lastAt = 0;
+	/** The start of the oldest record that the sender still holds, as far as its batches have shown. */
+	oldest = 0;
 	readonly #inbox: Inbox;
 	readonly #chunks = new Chunks();
 	/** Stream position of the first byte in `#chunks`; always the start of a record. */
@@ -80,6 +82,11 @@ export class ReceiveQueue {
 		return this.#isHeld || this.isWaiting;
 	}
 
+	/** Whether it has a complete record that only waits for its turn. */
+	get canDeliver(): boolean {
+		return !this.#isHeld && this.nextKind !== undefined;
+	}
+
 	/** Whether it has data that only more data can complete. */
 	get isIncomplete(): boolean {
 		return !this.#isHeld && (this.hasGap || this.#chunks.length > 0) && this.nextKind === undefined;
@@ -99,12 +106,14 @@ export class ReceiveQueue {
 		return isComplete ? (this.#chunks.peek(KIND_AT) as Kind) : undefined;
 	}
 
-	get #end(): number {
+	/** The end of the data that has arrived without a gap. */
+	get end(): number {
 		return this.#position + this.#chunks.length;
 	}
 
 	/** Discards what the sender has given up. Returns whether some of it had not been delivered. */
 	skipTo(oldest: number): boolean {
+		if (oldest > this.oldest) this.oldest = oldest;
 		if (this.dropped.count > 0) this.dropped.removeUpTo(oldest);
 		if (oldest <= this.undelivered) return false;
 		while (this.isWaiting && this.#waitingAt < oldest) this.#takeWaiting();
@@ -127,7 +136,7 @@ export class ReceiveQueue {
 	/** Segments may repeat, overlap and arrive in any order. */
 	add(segment: Segment): void {
 		const early = this.#early;
-		if (segment.offset <= this.#end) {
+		if (segment.offset <= this.end) {
 			this.#append(segment);
 			this.#closeGap();
 		} else if (!early.some(({ offset, data }) => offset === segment.offset && data.length >= segment.data.length)) {
@@ -148,7 +157,7 @@ export class ReceiveQueue {
 			// If memory is short, the record stays unread. The window then blocks all further records of the sender.
 			this.#isHeld = waits && this.#inbox.isShort;
 			if (this.#isHeld) {
-				this.#patience.limit(this.#end);
+				this.#patience.limit(this.end);
 				return undefined;
 			}
 			const record = this.#chunks.take(this.#chunks.peekUint32()!);
@@ -173,7 +182,7 @@ export class ReceiveQueue {
 	 * topics too.
 	 */
 	endPatience(): void {
-		this.#patience.exhaust(this.#end);
+		this.#patience.exhaust(this.end);
 	}
 
 	/** Counts the memory, and accepts what has arrived of an incomplete record if there is room for all of it. */
@@ -190,7 +199,7 @@ export class ReceiveQueue {
 		this.#isLarge = length > SMALL_BYTES;
 		if (this.#isLarge) inbox.addLarge(this);
 		this.#isHeld = this.#isLarge && inbox.isShort && !inbox.isPreferred(this);
-		if (!this.#isHeld) this.#accepted = this.#end;
+		if (!this.#isHeld) this.#accepted = this.end;
 	}
 
 	/** Whether the first undelivered record, which is at the start of `chunks`, has to wait. */
@@ -208,13 +217,13 @@ export class ReceiveQueue {
 	}
 
 	#append({ offset, data }: Segment): void {
-		const added = offset === this.#end ? data : data.subarray(this.#end - offset);
+		const added = offset === this.end ? data : data.subarray(this.end - offset);
 		if (this.#chunks.count >= BACKLOG_CHUNKS && added.length < 16 * OVERHEAD_BYTES) this.#chunks.pushCopy(added);
 		else this.#chunks.push(added);
 	}
 
 	#closeGap(): void {
-		while (this.hasGap && this.#early[0]!.offset <= this.#end) this.#append(this.#early.shift()!);
+		while (this.hasGap && this.#early[0]!.offset <= this.end) this.#append(this.#early.shift()!);
 	}
 
 	#addWaiting(record: Uint8Array): void {

@@ -15,7 +15,7 @@ function withBacklog() {
 		now += CALL_MS;
 		calls++;
 	};
-	const scheduler = new Scheduler(scope, { gate: {} as never, deliver });
+	const scheduler = new Scheduler(scope, { gate: {} as never, beforeTurn: () => undefined, deliver });
 	const incoming = { next: () => new Uint8Array(1) };
 	const channel = { incoming, outgoing: { lastReplyBytes: 0 }, acks: {}, links: [], isIdle: true, flush() {} };
 	scheduler.wake(channel as never);

@@ -2,6 +2,7 @@
 
 import { type Address, formatAddress, ipText } from '../address.ts';
 import { compareBytes, copyBytes, sameBytes, utf8Text } from '../bytes.ts';
+import type { Alive } from '../message.ts';
 import { EXTENSION_TAG, extensionOf } from '../versions.ts';
 import { xxHash32 } from '../xxhash32.ts';
 
@@ -138,4 +139,20 @@ export function addressOf(fields: IdentityFields): Address {
 export function isTagChange(before: Identity, after: Identity): boolean {
 	const isSameProcess = before.processId !== undefined && before.processId === after.processId;
 	return isSameProcess && before.addressText === after.addressText && !sameBytes(before.meta, after.meta);
+}
+
+/** Whether the message repeats the member's record, perhaps without its process id. */
+export function samePayload(message: Alive, identity: Identity): boolean {
+	return (
+		(message.processId === undefined || message.processId === identity.processId) &&
+		message.port === identity.port &&
+		message.addr.equals(identity.addressBytes) &&
+		message.meta.equals(identity.meta) &&
+		message.vsn.equals(identity.vsn)
+	);
+}
+
+/** False if either id is missing. */
+export function isOtherProcess({ processId: known }: Identity, processId: number | undefined): boolean {
+	return known !== undefined && processId !== undefined && known !== processId;
 }
