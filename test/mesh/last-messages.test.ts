@@ -71,7 +71,10 @@ describe.each(['packets', 'a link'])('in %s', (carrier) => {
 		runCluster({}, async (cluster) => {
 			const { sender, reader } = await startFour(cluster, carrier);
 			const log = logOf(reader);
-			reader.handle('ask', () => 'answer');
+			reader.handle('ask', () => {
+				log.push('request');
+				return 'answer';
+			});
 			const endDelay = delayData(cluster);
 			let reply: Promise<string> | undefined;
 			await whilePaused(cluster, async () => {
@@ -85,7 +88,7 @@ describe.each(['packets', 'a link'])('in %s', (carrier) => {
 				await cluster.sleep(100);
 				reply = next.request('reader', 'ask', '', { timeoutMs: 2_000 }).then((message) => message.text(), String);
 			});
-			expect(log).toEqual([...numbers(12), 'dead', 'join', 'restart']);
+			expect(log).toEqual([...numbers(12), 'dead', 'join', 'restart', 'request']);
 			expect(await reply).toBe('answer');
 		}));
 });

@@ -3,6 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Mesh } from '../../src/mesh/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
+import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import { startNodes } from '../support/simulated.ts';
 
 /** `runs` has the data of each message and request that the owner gets. */
@@ -87,6 +88,17 @@ describe.each(['packets', 'a link'])('in %s', (carrier) => {
 			expect(cluster.now - resumedAt).toBeLessThan(60);
 		}));
 });
+
+it('a withdrawal counts if the stall comes between the reading of its request and the start', () =>
+	runCluster({}, async (cluster) => {
+		const { caller, runs } = await startOwner(cluster, 'a link');
+		const { loop } = (cluster as SimCluster).process('owner');
+		cluster.node('owner').subscribe('slow', () => loop.block(1_000));
+		void caller.send('owner', 'slow');
+		await withdraw(caller);
+		await cluster.sleep(3_000);
+		expect(runs).toEqual([]);
+	}));
 
 it('a withdrawal counts behind more packets than one turn reads', () =>
 	runCluster({}, async (cluster) => {

@@ -9,7 +9,7 @@ import type { Channel } from './channel.ts';
 
 const CHANNEL = { isLocal: false } as Channel;
 
-function create(turnMs: number, packets: number) {
+function create(turnMs: number, packets: number, channels: readonly Channel[] = []) {
 	let now = 0;
 	let unread = packets;
 	const immediates: (() => void)[] = [];
@@ -22,7 +22,7 @@ function create(turnMs: number, packets: number) {
 	const inputs: unknown[] = [];
 	const machine = { stallMsAt: (_at: number) => 0 } as Memberlist;
 	const driver = () => ({ sockets, input: (input: unknown) => void inputs.push(input) });
-	const catchUp = new CatchUp({ scope, machine, driver, all: () => [], of: () => [], resume: () => undefined });
+	const catchUp = new CatchUp({ scope, machine, driver, all: () => [], of: () => channels, resume: () => undefined });
 	/** The first turn is the rest of the current one, which reads nothing more. */
 	const turnsUntil = (isDone: () => boolean): number => {
 		let turns = 0;
@@ -46,6 +46,18 @@ it.each([
 	expect(machine.holdsEnd!('b', false)).toBe(true);
 	expect(turnsUntil(() => inputs.length > 0)).toBe(turns);
 	expect(inputs).toEqual([{ type: 'release-end', name: 'b' }]);
+});
+
+it('a death waits for the delivery of records that have been read', () => {
+	const incoming = { canDeliver: true };
+	const { machine, inputs, turnsUntil } = create(1, 0, [{ incoming } as Channel]);
+	machine.holdsEnd!('b', false);
+	let checks = 0;
+	const isReleased = (): boolean => {
+		incoming.canDeliver = ++checks < 10;
+		return inputs.length > 0;
+	};
+	expect(turnsUntil(isReleased)).toBe(10);
 });
 
 it.each([

@@ -41,3 +41,21 @@ it('serves input at once after a gap that follows the rest', () => {
 	const receive = withBacklog();
 	expect([0, CALL_MS + 11].map(receive)).toEqual([1, 2]);
 });
+
+it('lets its consumer look for a stall before a turn, whether input or the event loop starts it', () => {
+	const immediates: (() => void)[] = [];
+	const afterIo = (callback: () => void) => {
+		immediates.push(callback);
+		return () => undefined;
+	};
+	const scope = testScope({ clock: { now: () => 0, wallMs: () => 0 }, afterIo });
+	const steps: string[] = [];
+	const consumer = { gate: {} as never, beforeTurn: () => void steps.push('check'), deliver: () => undefined };
+	const scheduler = new Scheduler(scope, consumer);
+	const incoming = { next: () => void steps.push('turn') };
+	const channel = { incoming, outgoing: { lastReplyBytes: 0 }, links: [], isIdle: true, flush() {} };
+	scheduler.receive(() => scheduler.wake(channel as never), true);
+	scheduler.wake(channel as never);
+	immediates.shift()!();
+	expect(steps).toEqual(['check', 'turn', 'check', 'turn']);
+});
