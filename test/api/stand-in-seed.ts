@@ -62,7 +62,7 @@ export async function runStandInSeed(seed: number, onTrace?: (trace: readonly st
 	});
 }
 
-const onWarning: RunOptions['onWarning'] = ({ node, code, message }) => {
+const onWarning: NonNullable<RunOptions['onWarning']> = ({ node, code, message }) => {
 	if (code === 'MESH_LISTENER_FAILED' && !message.includes(OUTAGE)) throw new Error(`on ${node}, ${message}`);
 };
 
