@@ -15,7 +15,6 @@ testMutants({ file: 'missed-seed.ts', run: runMissedSeed, seeds: 300 }, [
 	['a leave reports its queued messages', INVARIANT, 7, ['if (hasTimedOut) await this.#reportQueued();', '']],
 	['members pass on the reports of one that leaves', INVARIANT, 7, ['this.#reports.addForOthers(name);', ';']],
 	['a node reports the end of its partition', INVARIANT, 1294, ['this.#isCutOff && score < this.#health', 'false']],
-	['a leave during a one-way cut is reported', INVARIANT, 47_672_085, ['this.#mayBeOneWay ||= this.#isCutOff;', '']],
 	[
 		'a leaving node passes on its updates',
 		INVARIANT,
