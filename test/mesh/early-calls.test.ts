@@ -149,6 +149,17 @@ describe('after the join, an early call', () => {
 			await mesh.leave();
 			expect([got.a, got.b, warnings]).toEqual([['goodbye'], ['goodbye'], []]);
 		}));
+
+	it('is sent if the node finds itself alone while it leaves', () =>
+		runCluster({ onWarning: () => undefined }, async (cluster) => {
+			const heard: string[] = [];
+			const first = await cluster.start({ name: 'first', seeds: ['192.0.2.1'] });
+			first.subscribe('note', (message) => void heard.push(message.text()));
+			await cluster.sleep(2_000);
+			void first.publish('note', 'goodbye');
+			await first.leave();
+			expect(heard).toEqual(['goodbye']);
+		}));
 });
 
 describe('a call does not wait', () => {
