@@ -1,6 +1,6 @@
 // Sends a user event, and reports within a time limit which members have acknowledged it.
 
-import { internalsOf, type Mesh } from '../../src/mesh/index.ts';
+import { internalsOf, type Mesh, MeshError } from '../../src/mesh/index.ts';
 import type { PublishAnswer } from '../../src/serve/actions/index.ts';
 import { isLive, supports } from '../../src/swim/index.ts';
 import { deferred } from './deferred.ts';
@@ -12,15 +12,11 @@ export async function publishWithin(
 	data: string | undefined,
 	timeoutMs: number,
 ): Promise<PublishAnswer> {
-	// The node holds the message until it knows the members, so they cannot be named here.
-	if (!internalsOf(mesh).readiness.knowsMembers) {
-		const { told = null, of } = await mesh.publish(topic, data, { timeoutMs });
-		return { told, of };
-	}
-	const others = mesh.status.members.filter((member) => isLive(member) && member.name !== mesh.name);
 	const expiry = deferred<void>();
 	const timer = setTimeout(expiry.resolve, timeoutMs);
 	try {
+		if (!internalsOf(mesh).readiness.knowsMembers) await untilJoined(mesh, expiry.promise);
+		const others = mesh.status.members.filter((member) => isLive(member) && member.name !== mesh.name);
 		if (mesh.options.compat === 'serf') {
 			const receipt = await Promise.race([mesh.publish(topic, data), expiry.promise]);
 			return { told: null, of: receipt?.of ?? others.length };
@@ -41,4 +37,14 @@ export async function publishWithin(
 	} finally {
 		clearTimeout(timer);
 	}
+}
+
+/** The node would hold the event, and could drop it after the caller has had its answer. */
+async function untilJoined(mesh: Mesh, expiry: Promise<void>): Promise<void> {
+	const wait = new AbortController();
+	await Promise.race([mesh.ready({ signal: wait.signal }), expiry]);
+	wait.abort();
+	if (internalsOf(mesh).readiness.knowsMembers) return;
+	const problem = 'the event was not sent, because this agent has not joined its cluster.';
+	throw new MeshError('MESH_BUSY', [problem, ...mesh.readiness.reasons].join(' '));
 }

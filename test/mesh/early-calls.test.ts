@@ -2,7 +2,7 @@
 
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { getEventListeners } from 'node:events';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { publishWithin } from '../../agent/daemon/publish.ts';
 import type { Mesh } from '../../src/mesh/index.ts';
 import { type NodeOptions, runCluster, type TestCluster } from '../../src/testing/index.ts';
@@ -137,7 +137,7 @@ describe('after the join, an early call', () => {
 		withNewNode(async ({ mesh, join }) => {
 			const answer = publishWithin(mesh, 'note', 'deploy', 5_000);
 			await join();
-			expect(await answer).toEqual({ told: 2, of: 2 });
+			expect(await answer).toEqual({ told: 2, of: 2, received: ['a', 'b'], unconfirmed: [] });
 		}));
 
 	it('is sent although `leave` was called right after it', () =>
@@ -240,10 +240,21 @@ describe('while the node cannot join,', () => {
 			await cluster.until(() => got.a.includes('late'));
 		}));
 
+	it('the event of an agent is refused with the reason, and never sent', () =>
+		withNewNode(async ({ cluster, mesh, got, join }) => {
+			vi.useFakeTimers({ toFake: ['setTimeout'] });
+			const error = errorOf(publishWithin(mesh, 'note', 'deploy', 5_000));
+			vi.runAllTimers().useRealTimers();
+			expect(await error).toMatchObject({ code: 'MESH_BUSY', message: expect.stringMatching(/not sent.*silent has not/) });
+			await join();
+			await cluster.sleep(5_000);
+			expect(got.a).toEqual([]);
+		}));
+
 	it('a message is dropped after 30 s, with a warning that gives the reason', () =>
 		withNewNode(async ({ cluster, mesh, got, warnings }) => {
 			const startedAt = cluster.now;
-			expect(await mesh.publish('note')).toEqual({ told: 0, of: 0 });
+			expect(await mesh.publish('note')).toEqual({ told: 0, of: 1 });
 			expect(cluster.now - startedAt).toBeCloseTo(30_000, -1);
 			expect(warnings).toContainEqual(expect.stringMatching(/"note" was dropped.*silent has not answered/));
 			expect(got.new).toEqual([]);
