@@ -40,7 +40,7 @@ export interface StatusSource {
 	/** The last known view of a member; undefined if none was received. */
 	heardView(name: string): LastReceivedView | undefined;
 	readonly ring: RingView;
-	/** Set while this node is alone because it cannot join its peers. */
+	/** Set while this node is alone or rejected because it cannot join its peers. */
 	readonly isolation?: Isolation | undefined;
 	/** True from the call of `drain` until the node leaves or closes. */
 	readonly draining?: boolean | undefined;
