@@ -67,7 +67,7 @@ describe('Socket.IO', () => {
 					for (let count = 0; count < 11; count++) io.emit('large', Buffer.alloc(1_000_000));
 					await mesh.leave();
 				},
-				{ warnings: [/too many wait/, /^Socket.IO .* stopped before it had joined/, /^messages were dropped/] },
+				{ warnings: [/too many wait/, /stopped before it had joined/] },
 			));
 
 		it('delivers its event if it leaves as soon as it is ready', () =>
