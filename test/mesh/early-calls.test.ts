@@ -243,9 +243,12 @@ describe('while the node cannot join,', () => {
 	it('the event of an agent is refused with the reason, and never sent', () =>
 		withNewNode(async ({ cluster, mesh, got, join }) => {
 			vi.useFakeTimers({ toFake: ['setTimeout'] });
-			const error = errorOf(publishWithin(mesh, 'note', 'deploy', 5_000));
+			const error = publishWithin(mesh, 'note', 'deploy', 5_000).catch((reason) => reason);
 			vi.runAllTimers().useRealTimers();
-			expect(await error).toMatchObject({ code: 'MESH_BUSY', message: expect.stringMatching(/not sent.*silent has not/) });
+			expect(await error).toMatchObject({
+				code: 'MESH_BUSY',
+				message: expect.stringMatching(/not sent.*silent has not/),
+			});
 			await join();
 			await cluster.sleep(5_000);
 			expect(got.a).toEqual([]);
