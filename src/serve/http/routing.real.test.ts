@@ -54,7 +54,8 @@ it('returns the members that the library returns, also while one is suspect', as
 });
 
 it('does not route before the node is ready, and warns while it is alone', async () => {
-	const seed = await start('seed', { label: 'another cluster' });
+	// Without TCP, the seed stays silent instead of rejecting the node.
+	const seed = await start('seed', { label: 'another cluster', streams: false });
 	const mesh = await start('a', { seeds: [`127.0.0.1:${seed.address.port}`] });
 	const { http, flight } = await clientsOf(mesh);
 	expect(await http('route?key=k')).toMatchObject({
