@@ -160,8 +160,25 @@ describe('a change of the settings', () => {
 
 	it.each<[string, Options, Options]>([
 		['label', () => ({}), () => ({ label: 'shop' })],
-		['port', ports(7946, ''), ports(7950, '')],
 		['key', keys(OLD), keys(NEW)],
+	])('stalls without harm if one rollout changes the %s', (_, before, after) =>
+		withDeployment(async (service) => {
+			await release(service, before);
+			const { jobs } = withJobs(service);
+			const mesh = await service.cluster.start({ ...after(service.names), name: service.newName() }, jobs);
+			await service.cluster.sleep(60_000);
+			expect(mesh.readiness.ready).toBe(false);
+			await expectNoHarm(service);
+		}),
+	);
+
+	it.each<[string, Options, Options]>([
+		[
+			'label, and the seeds list the new instances',
+			() => ({}),
+			(running) => ({ label: 'shop', seeds: [...running, 'shop-3', 'shop-4', 'shop-5'] }),
+		],
+		['port', ports(7946, ''), ports(7950, '')],
 	])('runs the jobs twice if one rollout changes the %s', (_, before, after) =>
 		withDeployment(async (service) => {
 			await release(service, before, after);
