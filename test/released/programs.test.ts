@@ -4,10 +4,11 @@ import { cpSync, existsSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildSync } from 'esbuild';
 import { globSync } from 'tinyglobby';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { blocksIn } from '../manual/blocks.ts';
 import { compile } from '../manual/compile.ts';
 import { type InstalledPackage, installPackage, repository } from '../package/installed.ts';
+import { spawnExampleStore, untilServing } from '../support/example-store.ts';
 import { hasPackages } from '../support/test-packages.ts';
 import { release } from './release-build.ts';
 
@@ -37,9 +38,18 @@ it.runIf(hasPackages('compiling the manual of the release', 'fastify', 'socket.i
 );
 
 // The layer `package` runs the current examples.
-const changed = filesOfRelease('examples/*.ts').filter((path) => bundle(release, path) !== bundle(repository, path));
+const finite = filesOfRelease('examples/*.ts', '!examples/longbow-store.ts');
+const changed = finite.filter((path) => bundle(release, path) !== bundle(repository, path));
 it.each(changed)('the released %s runs to completion', (path) => {
 	expect(installed.run('example.mjs', bundle(release, path)!)).not.toBe('');
+});
+
+it('the released store, which runs until it is stopped, serves a key', async () => {
+	const store = await spawnExampleStore(release, {}, installed.project);
+	onTestFinished(() => store.running.signal('SIGKILL'));
+	const url = `${(await untilServing(store)).url}/keys/greeting`;
+	await fetch(url, { method: 'PUT', body: 'hello' });
+	expect(await (await fetch(url)).text()).toBe('hello');
 });
 
 /** The example and the files that it imports, as one module. */

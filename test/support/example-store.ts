@@ -21,7 +21,12 @@ export async function startExampleStore(checkout: string, variables: NodeJS.Proc
 	return untilServing(await spawnExampleStore(checkout, variables));
 }
 
-export async function spawnExampleStore(checkout: string, variables: NodeJS.ProcessEnv): Promise<ExampleStore> {
+/** It imports the library that `cwd` resolves. */
+export async function spawnExampleStore(
+	checkout: string,
+	variables: NodeJS.ProcessEnv,
+	cwd = checkout,
+): Promise<ExampleStore> {
 	const { code } = transformSync(readFileSync(join(checkout, 'examples/longbow-store.ts'), 'utf8'), { loader: 'ts' });
 	const port = await freePorts(4);
 	const env = {
@@ -32,7 +37,7 @@ export async function spawnExampleStore(checkout: string, variables: NodeJS.Proc
 		LONGBOW_METRICS_ADDR: `127.0.0.1:${port + 3}`,
 		...variables,
 	};
-	const running = new Running(process.execPath, ['--input-type=module', '--eval', code], { env, cwd: checkout });
+	const running = new Running(process.execPath, ['--input-type=module', '--eval', code], { env, cwd });
 	const url = `http://127.0.0.1:${port}`;
 	return { running, url, readyz: `http://127.0.0.1:${port + 3}/readyz`, seed: `127.0.0.1:${port + 1}` };
 }
