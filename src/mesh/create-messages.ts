@@ -42,11 +42,13 @@ export function createMessages(base: Foundation): MessageParts {
 	const timeouts = new RequestTimeouts({ ...base, name });
 	const early = new EarlyCalls(base);
 	const messages = new Messages({ ...base, name, messenger, statistics, timeouts, traces, early, member });
+	const loops = new ForwardingLoops({ name, member, giveUpKeys: () => giveUpKeys(base) });
+	base.topics.onRejectedByLeave = (request) => loops.noteRejected(request);
 	const keyRequests = new KeyRequests({
 		...base,
 		messages,
 		early,
-		loops: new ForwardingLoops({ name, giveUpKeys: () => giveUpKeys(base) }),
+		loops,
 		member,
 		membersRevision: () => machine.membersRevision,
 		restartEndsRequests: !serf,

@@ -2,14 +2,14 @@
 
 import { describe, expect, it } from 'vitest';
 import type { Mesh } from '../../src/mesh/index.ts';
-import { KEY, type KeyOwners, type Setting, withOwners } from '../support/key-owners.ts';
+import { beginLeave, errorOf, KEY, type KeyOwners, type Setting, withOwners } from '../support/key-owners.ts';
 
 const forwarding: Setting['handler'] = async (_, mesh) =>
 	mesh.owns(KEY) ? mesh.name : (await mesh.requestByKey(KEY, 'get')).text();
 
-/** Calls `leave` on the owner of the key, while a request keeps it busy for 2 s. */
-async function leaveSlowly({ cluster, caller, route }: KeyOwners): Promise<Mesh> {
-	const owner = cluster.node(route[0]);
+/** Calls `leave` on a member, by default the owner of the key, while a request keeps it busy for 2 s. */
+async function leaveSlowly({ cluster, caller, route }: KeyOwners, name = route[0]): Promise<Mesh> {
+	const owner = cluster.node(name);
 	owner.handle('export', () => cluster.sleep(2_000));
 	void caller.request(owner.name, 'export');
 	await cluster.sleep(50);
@@ -48,7 +48,36 @@ describe.each([{}, { compat: 'serf' }] as const)('with the options %j', (options
 		}));
 });
 
+it('a forwarded request is served by the successor while the owner rejects requests', () =>
+	withOwners({ handler: forwarding }, async (service) => {
+		const { cluster, caller, route, runs } = service;
+		cluster.link(route, route, { delayMs: 1 });
+		await beginLeave(service, route[0]);
+		const reply = await caller.requestByKey(KEY, 'get');
+		expect([reply.text(), caller.member(route[0])?.state]).toEqual([route[1], 'alive']);
+		expect(runs.length).toBeLessThan(30);
+	}));
+
+it.each([1, 3])('a forwarded request fails at once if all %i owners leave', (size) =>
+	withOwners({ size, handler: forwarding }, async (service) => {
+		const { cluster, caller, route } = service;
+		for (const name of route) await leaveSlowly(service, name);
+		const startedAt = cluster.now;
+		expect((await errorOf(caller.requestByKey(KEY, 'get'))).code).toBe('MESH_HANDLER_FAILED');
+		expect(cluster.now - startedAt).toBeLessThan(200);
+	}),
+);
+
 describe('a leaving member keeps its keys', () => {
+	it('if it rejects different requests of another owner, or those of a caller without keys', () =>
+		withOwners({}, async (service) => {
+			const { cluster, caller, route } = service;
+			await beginLeave(service, route[0]);
+			for (const data of 'ab') await errorOf(cluster.node(route[1]).request(route[0], 'get', data));
+			for (const data of 'aa') await errorOf(caller.request(route[0], 'get', data));
+			expect(cluster.node(route[0]).ring.owner(KEY)).toBe(route[0]);
+		}));
+
 	it('if its calls for them do not come back', () =>
 		withOwners({}, async (service) => {
 			const owner = await leaveSlowly(service);

@@ -1,12 +1,15 @@
 // Ends the loop of a handler that forwards the keys that it does not own, while its node leaves without a drain.
 // `owns` is false on that node, but the other members still route its keys to it, and so send each request back.
 
+import { weightOf } from '../../ring/index.ts';
+import { type Member, xxHash32 } from '../../swim/index.ts';
 import type { Message } from '../api/message.ts';
 import type { KeyRequest } from './key-call.ts';
 
 export interface ForwardingLoopsParts {
 	/** Name of this node. */
 	readonly name: string;
+	member(name: string): Member | undefined;
 	/** Makes the other members route the keys of this node elsewhere. */
 	giveUpKeys(): void;
 }
@@ -19,6 +22,8 @@ export class ForwardingLoops {
 	readonly #parts: ForwardingLoopsParts;
 	/** The topic and key of each unfinished call that has passed a key of this node to another member. */
 	readonly #forwarded = new Set<string>();
+	/** The sender, topic and data of each request that this node has rejected to another owner. */
+	readonly #rejected = new Set<string>();
 
 	constructor(parts: ForwardingLoopsParts) {
 		this.#parts = parts;
@@ -32,5 +37,15 @@ export class ForwardingLoops {
 		if (this.#forwarded.has(id)) giveUpKeys();
 		this.#forwarded.add(id);
 		return reply.finally(() => this.#forwarded.delete(id));
+	}
+
+	/** Once this node rejects requests, the successor runs its own handler, which forwards the same request again. */
+	noteRejected({ from, topic, bytes }: Message): void {
+		const { name, member, giveUpKeys } = this.#parts;
+		const sender = from === undefined || from === name ? undefined : member(from);
+		if (sender === undefined || weightOf(sender) === 0) return;
+		const id = JSON.stringify([from, topic, xxHash32(bytes)]);
+		if (this.#rejected.has(id)) giveUpKeys();
+		this.#rejected.add(id);
 	}
 }
