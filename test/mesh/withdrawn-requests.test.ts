@@ -73,19 +73,37 @@ describe.each(['packets', 'a link'])('in %s', (carrier) => {
 			expect(runs).toEqual(['message 1', 'message 2', 'request']);
 		}));
 
-	it('valid requests from a pause start together, after one poll', () =>
+	it('withdrawn requests do not start between valid ones', () =>
+		runCluster({}, async (cluster) => {
+			const { caller, runs } = await startOwner(cluster, carrier);
+			cluster.pause('owner');
+			const valid = [];
+			for (const data of 'abc') {
+				valid.push(caller.request('owner', 'work', data));
+				const controller = new AbortController();
+				caller.request('owner', 'work', 'withdrawn', { signal: controller.signal }).catch(() => undefined);
+				await cluster.sleep(50);
+				controller.abort();
+			}
+			await resumeAfter(cluster, 500);
+			await Promise.all(valid);
+			expect(runs).toEqual([...'abc']);
+		}));
+
+	it('valid requests from a pause wait for at most 200 ms in all', () =>
 		runCluster({}, async (cluster) => {
 			const { caller, runs } = await startOwner(cluster, carrier);
 			cluster.link('caller', 'owner', { delayMs: 10 });
 			cluster.pause('owner');
 			void caller.send('owner', 'other');
-			const replies = Promise.all([...'abcde'].map((data) => caller.request('owner', 'work', data)));
+			const all = Array.from({ length: 50 }, (_, index) => `${index}`);
+			const replies = Promise.all(all.map((data) => caller.request('owner', 'work', data)));
 			await cluster.sleep(500);
 			cluster.resume('owner');
 			const resumedAt = cluster.now;
 			await replies;
-			expect(runs).toEqual([...'abcde']);
-			expect(cluster.now - resumedAt).toBeLessThan(60);
+			expect(runs).toEqual(all);
+			expect(cluster.now - resumedAt).toBeLessThan(230);
 		}));
 });
 

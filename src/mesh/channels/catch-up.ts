@@ -17,7 +17,7 @@ const END_MS = 100;
  */
 const READING_SHARE = 1 / 2;
 const READING_MS = 1_000;
-/** How long the requests then wait for their callers, which may be busy, distant or gone. */
+/** How long the requests then wait in all for their callers, which may be busy, distant or gone. */
 const POLLING_MS = 200;
 
 export interface CatchUpParts {
@@ -58,11 +58,7 @@ export class CatchUp {
 
 	/** Whether the next request of the channel has to wait, because its caller may have withdrawn it. */
 	holdsRequest(channel: Channel): boolean {
-		if (this.#isReading) return !channel.isLocal;
-		if (this.needsPoll(channel)) return true;
-		// The younger requests count as valid too. A round trip for each would slow down every caller after every stall.
-		this.#backlog?.delete(channel);
-		return false;
+		return this.#isReading ? !channel.isLocal : this.needsPoll(channel);
 	}
 
 	/**
