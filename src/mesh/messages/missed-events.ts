@@ -49,6 +49,8 @@ export class MissedEvents {
 	 * since.
 	 */
 	#isCutOff = false;
+	/** Whether a member has left in that time, and so cannot report its lost messages after it. */
+	#hasLeaveInCut = false;
 	/** Whether a member has returned after that, and no probe has succeeded since, so packets to it may still be lost. */
 	#mayBeOneWay = false;
 	#cancelRepeat: (() => void) | undefined;
@@ -121,14 +123,15 @@ export class MissedEvents {
 			if (!this.#dead.delete(name)) return;
 			// If the returning member had declared this node dead, it reports the lost messages itself.
 			this.#mayBeOneWay ||= this.#isCutOff;
-			this.#isCutOff = false;
-			this.emit(name);
+			this.emit(this.#hasLeaveInCut ? undefined : name);
+			this.#endCut();
 			return;
 		}
 		this.#returned.delete(name);
 		const hasLeft = to === 'left' && isLive({ state: from }) && name !== this.#self?.name;
-		// A member that still takes this node for dead leaves without its report.
-		if (hasLeft && this.#mayBeOneWay) this.emit(name);
+		// A member that still takes this node for dead leaves without its report. This node need not know of that death.
+		if (hasLeft && (this.#mayBeOneWay || (from === 'suspect' && this.#health > 0))) this.emit(name);
+		this.#hasLeaveInCut ||= hasLeft && this.#isCutOff;
 		if (to !== 'dead') return;
 		this.#isCutOff ||= this.#health > 0;
 		if (isLive({ state: from })) this.emit(name);
@@ -170,11 +173,16 @@ export class MissedEvents {
 	 */
 	#noteHealth(score: number): void {
 		if (this.#isCutOff && score < this.#health) {
-			this.#isCutOff = false;
+			this.#endCut();
 			this.emit(undefined);
 		}
 		this.#mayBeOneWay &&= score >= this.#health;
 		this.#health = score;
+	}
+
+	#endCut(): void {
+		this.#isCutOff = false;
+		this.#hasLeaveInCut = false;
 	}
 
 	/**
