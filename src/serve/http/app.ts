@@ -20,6 +20,7 @@ import { failureOf } from './listener.ts';
 import { LiveHub, MAX_VIEWERS, STREAM_HEADERS } from './live.ts';
 import { routeFinder, suffixesOf } from './mounted.ts';
 import { PLAYBACK_PATH, servePlayback } from './playback.ts';
+import { checkReaders, type ReaderCheck } from './readers.ts';
 import { readiness } from './readiness.ts';
 import { serveRoutes, withGroup } from './routing.ts';
 import type { HttpViews } from './views.ts';
@@ -220,8 +221,14 @@ export interface App {
 	close(): void;
 }
 
-/** `mounted`: the routes are served by another application, under any path prefix. */
-export function createApp(views: HttpViews, { mounted = false }: { readonly mounted?: boolean } = {}): App {
+interface AppOptions {
+	/** The routes are served by another application, under any path prefix. */
+	readonly mounted?: boolean;
+	/** Default: everyone may read. */
+	readonly checkReader?: ReaderCheck;
+}
+
+export function createApp(views: HttpViews, { mounted = false, checkReader }: AppOptions = {}): App {
 	const { facts, origin = 'live', discovery, playback } = views;
 	const about: LiveAbout = {
 		facts,
@@ -249,6 +256,7 @@ export function createApp(views: HttpViews, { mounted = false }: { readonly moun
 		if (check && method === 'OPTIONS') return check(context, views);
 		return context.json({ error: `${method} is not allowed; this service is read-only` }, 405, { Allow: 'GET, HEAD' });
 	});
+	if (checkReader) app.use(checkReaders(checkReader));
 	app.get('/', (context) => {
 		if (!prefersHtml(context.req.raw)) return context.text(indexText(views.source));
 		if (mounted && !requestedPath(context).endsWith('/')) return withSlash(context);
