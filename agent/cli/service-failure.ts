@@ -40,7 +40,7 @@ export function serviceFailure(error: FlightError, addr: string, command: string
 			],
 		});
 	}
-	if (code === 'PERMISSION_DENIED') {
+	if (code === 'PERMISSION_DENIED' && message.endsWith('read-only')) {
 		return new CliError(`the node at ${addr} rejected the request`, {
 			code: 'DENIED',
 			cause: error,
