@@ -21,7 +21,12 @@ describeInNamespaces('eight agents with state directories', () => {
 	beforeAll(async () => {
 		folder = await mkdtemp(join(tmpdir(), 'longbow-memory-'));
 		await writeFile(file('token'), 'secret\n');
-		const env = { LONGBOW_GOSSIP_KEYS: (await cli(['keygen'])).out.trim(), LONGBOW_ADMIN_TOKEN_FILE: file('token') };
+		const env = {
+			LONGBOW_GOSSIP_KEYS: (await cli(['keygen'])).out.trim(),
+			LONGBOW_ADMIN_TOKEN_FILE: file('token'),
+			// The test reads the status from the bridge, which is no member.
+			LONGBOW_STATUS_CIDRS: '10.77.0.254',
+		};
 		cluster = await Cluster.start({ hosts: 9, agents: 8, env, states: folder });
 	});
 	afterAll(async () => {
