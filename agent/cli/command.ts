@@ -54,7 +54,7 @@ export const COMMON_OPTIONS: readonly CommandOption[] = [
 	{ flags: '--timeout <duration>', about: 'how long to wait for the agent (default 5s)' },
 	{
 		flags: '--token-file <path>',
-		about: 'file with the admin token, needed to make changes from another host',
+		about: 'file with the admin token, to read or make changes from another host',
 		values: 'file',
 	},
 	{

@@ -2,6 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { MAX_LOGGED_HOSTS } from '../../agent/daemon/readers.ts';
 import { MAX_VIEWERS as FLIGHT_VIEWERS } from '../../agent/flight/flight-service.ts';
 import { SERVER_OPTIONS as FLIGHT_OPTIONS } from '../../agent/flight/grpc-server.ts';
 import { HANDLER_LIMITS } from '../../agent/handlers/queue.ts';
@@ -73,6 +74,7 @@ const LIMITS: Readonly<Record<string, number | undefined>> = {
 	'http.keptConnections': MAX_KEPT_CONNECTIONS,
 	'http.headerBytes': SERVER_OPTIONS.maxHeaderSize,
 	'http.requestMs': SERVER_OPTIONS.requestTimeout,
+	'status.loggedHosts': MAX_LOGGED_HOSTS,
 	'flight.viewers': FLIGHT_VIEWERS,
 	'flight.requestBytes': FLIGHT_OPTIONS['grpc.max_receive_message_length'],
 	'flight.streams': FLIGHT_OPTIONS['grpc.max_concurrent_streams'],

@@ -43,7 +43,7 @@ export type TlsTrouble = keyof typeof TLS_TROUBLES;
 
 /**
  * A failed action. Codes on the client: `UNAVAILABLE` no agent answers at the address · `DEADLINE_EXCEEDED` no answer in
- * time · `INVALID_ARGUMENT` unknown action or bad body · `NOT_FOUND` unknown member · `OUT_OF_RANGE` nothing is recorded for that time · `PERMISSION_DENIED` admin token or local caller needed ·
+ * time · `INVALID_ARGUMENT` unknown action or bad body · `NOT_FOUND` unknown member · `OUT_OF_RANGE` nothing is recorded for that time · `PERMISSION_DENIED` the caller may not read, or not make changes ·
  * `FAILED_PRECONDITION` not possible in the current state, for example after leaving. The message is one sentence.
  */
 export class FlightError extends Error {

@@ -49,6 +49,8 @@ export class Agent {
 	readonly discovery: string[] = [];
 	/** What it has logged about packets that it cannot send. */
 	readonly unsent: string[] = [];
+	/** What it has logged about hosts that may not read its status. */
+	readonly denied: string[] = [];
 	readonly #process: Running;
 	readonly #view = new Map<string, string>();
 	#readyAt: number | undefined;
@@ -125,6 +127,7 @@ export class Agent {
 		const { member, from, to, reason = '' } = line;
 		if (line.event === 'discovery') this.discovery.push(reason);
 		if (line.event === 'unsent') this.unsent.push(reason);
+		if (line.event === 'denied') this.denied.push(reason);
 		if (line.event !== 'state' || member === undefined || from === undefined || to === undefined) return;
 		this.steps.push({ by: this.name, member, from, to, reason, at: Date.parse(line.time) });
 		if (to === 'none') this.#view.delete(member);

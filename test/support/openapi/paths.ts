@@ -3,6 +3,7 @@
 import { ACTIONS, MAX_OWNERS } from '../../../src/serve/actions/index.ts';
 import { ROUTES } from '../../../src/serve/http/app.ts';
 import { PLAYBACK_PATH } from '../../../src/serve/http/playback.ts';
+import { OPEN_PATHS } from '../../../src/serve/http/readers.ts';
 import type { Documents } from './documents.ts';
 import { reference } from './schemas.ts';
 
@@ -30,7 +31,7 @@ const FIELDS: Readonly<Record<string, object>> = {
 
 const ERRORS = {
 	400: 'A parameter is invalid.',
-	403: 'The request may come from another web site.',
+	403: 'The caller may not read the status, or the request may come from another web site.',
 	404: 'This node has no such member, record or feature.',
 	413: 'The body is too large.',
 	415: 'The body is not application/json.',
@@ -59,7 +60,7 @@ const READINESS = {
 	},
 };
 
-const OPERATIONS: Readonly<Record<string, object>> = {
+const OPERATIONS: Readonly<Record<string, { readonly responses: object }>> = {
 	'/': operation({ ...PLAIN, 'text/html': { schema: TEXT } }),
 	'/metrics': operation(PLAIN, [404]),
 	'/healthz': operation(PLAIN),
@@ -124,7 +125,9 @@ export function apiPaths(): Record<string, object> {
 	const index = { path: '/', description: 'the dashboard for browsers, otherwise a list of the paths' };
 	for (const { path, description } of [index, ...ROUTES.filter((route) => !route.path.endsWith('/:name'))]) {
 		const operationId = path.slice(1).replaceAll('/', '_') || 'index';
-		paths[path] = { get: { operationId, description, ...entry(OPERATIONS, path) } };
+		const own = entry(OPERATIONS, path);
+		const denied = OPEN_PATHS.includes(path) ? {} : operation(PLAIN, [403]).responses;
+		paths[path] = { get: { operationId, description, ...own, responses: { ...denied, ...own.responses } } };
 	}
 	for (const { type, description, keys } of ACTIONS.filter(({ mutating }) => mutating === false)) {
 		const fields = keys.includes('keys') ? { ...FIELDS, key: KEY } : FIELDS;
