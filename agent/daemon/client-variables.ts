@@ -2,7 +2,7 @@
 
 import { X509Certificate } from 'node:crypto';
 import { resolve } from 'node:path';
-import { checkServerIdentity } from 'node:tls';
+import { checkServerIdentity } from '../../src/discovery/index.ts';
 import { reachable } from '../cli/reachable.ts';
 import { type AgentConfig, formatHostPort } from '../config/index.ts';
 import type { ServerTls } from '../flight/options.ts';
