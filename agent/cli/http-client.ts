@@ -7,11 +7,13 @@ import { FlightError, type FlightErrorCode, STATUS_NAMES } from '../../src/serve
 import {
 	type ClientTls,
 	dialing,
+	endpointOf,
 	expectedName,
 	type FlightClient,
 	portOf,
 	withTlsTrouble,
 } from '../../src/serve/flight/index.ts';
+import type { ServiceUrl } from './service-url.ts';
 
 type CallOptions = Parameters<FlightClient['call']>[2];
 
@@ -21,11 +23,12 @@ const SILENCE_MS = 10_000;
 /** Has the methods of `FlightClient` that the commands use, and throws the same errors. */
 export class HttpClient implements Pick<FlightClient, 'call' | 'follow'> {
 	readonly #base: URL;
+	readonly #address: string;
 	readonly #tls: ClientTls;
 
-	/** `base`: the URL at which the service mounts the node's HTTP handler. */
-	constructor(base: URL, tls: ClientTls = {}) {
+	constructor({ base, address }: ServiceUrl, tls: ClientTls = {}) {
 		this.#base = base;
+		this.#address = address;
 		this.#tls = tls;
 	}
 
@@ -70,9 +73,12 @@ export class HttpClient implements Pick<FlightClient, 'call' | 'follow'> {
 		if (body) url.searchParams.set('body', JSON.stringify(body));
 		const { ca, cert, key, serverName } = this.#tls;
 		const request = (url.protocol === 'https:' ? overHttps : overHttp)(url, {
-			// The node rejects possible cross-site requests; a web page cannot set this header.
+			hostname: endpointOf(this.#address).host,
 			headers: {
+				// Without the zone, which means nothing to another host.
+				host: url.host,
 				accept: 'application/x-ndjson',
+				// The node rejects possible cross-site requests; a web page cannot set this header.
 				'sec-fetch-site': 'none',
 				...(token !== undefined && { authorization: `Bearer ${token}` }),
 			},
@@ -94,7 +100,7 @@ export class HttpClient implements Pick<FlightClient, 'call' | 'follow'> {
 		const error = new FlightError('UNAVAILABLE', `${code} ${message}`.trim(), { cause });
 		if (this.#base.protocol !== 'https:') return error;
 		const connected = request.socket?.connecting === false;
-		return withTlsTrouble({ address: this.#base.host, tls: this.#tls, connected, error });
+		return withTlsTrouble({ address: this.#address, tls: this.#tls, connected, error });
 	}
 }
 

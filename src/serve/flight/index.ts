@@ -2,3 +2,4 @@
 export { callAction, FlightClient } from './client.ts';
 export { type ClientTls, expectedName, withTlsTrouble } from './client-tls.ts';
 export { type Addresses, addressesOf, type Dialing, dialing, isLocalhost, portOf } from './dialing.ts';
+export { endpointOf } from './endpoint.ts';
