@@ -76,7 +76,7 @@ describe.runIf(present)('the plain manifests', () => {
 	it('build with kustomize and are valid Kubernetes objects', () => {
 		const objects = built();
 		expect(objects.map(({ kind }) => kind).sort()).toEqual(
-			['NetworkPolicy', 'Role', 'RoleBinding', 'Service', 'StatefulSet'].sort(),
+			['NetworkPolicy', 'Role', 'RoleBinding', 'Service', 'ServiceAccount', 'StatefulSet'].sort(),
 		);
 		for (const object of objects) expect(typeProblems(object)).toEqual([]);
 	});
@@ -126,16 +126,16 @@ describe.runIf(present)('the plain manifests', () => {
 		});
 	});
 
-	it('let the pods read the pods of their namespace, as the k8s provider requires', () => {
+	it('let only their own pods read the pods of the namespace, as the k8s provider requires', () => {
 		const objects = built();
 		expect(only(objects, 'Role').rules[0]).toEqual({
 			apiGroups: [''],
 			resources: ['pods'],
 			verbs: ['get', 'list', 'watch'],
 		});
-		expect(only(objects, 'RoleBinding').subjects).toEqual([
-			{ kind: 'ServiceAccount', name: 'default', namespace: 'default' },
-		]);
+		expect(only(objects, 'ServiceAccount').metadata.name).toBe('longbow');
+		expect(only(objects, 'RoleBinding').subjects).toEqual([{ kind: 'ServiceAccount', name: 'longbow' }]);
+		expect(only(objects, 'StatefulSet').spec.template.spec.serviceAccountName).toBe('longbow');
 	});
 });
 
