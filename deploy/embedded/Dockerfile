@@ -5,7 +5,7 @@ WORKDIR /app
 COPY longbow-mesh-*.tgz ./
 RUN npm install --omit=dev ./longbow-mesh-*.tgz
 COPY examples/longbow-store.ts service.mts
-# For `helm test` and `kubectl exec`, which run longbow-mesh.
+# So that `kubectl exec` finds longbow-mesh.
 ENV PATH=/app/node_modules/.bin:$PATH
 USER 1000:1000
 # As process 1, Node.js would ignore a SIGTERM that arrives before runService.

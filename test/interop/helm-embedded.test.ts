@@ -22,7 +22,7 @@ describe.runIf(kubeToolsPresent('the chart of an embedded service'))('with embed
 		const { selector, ...service } = only(objects, 'Service', 'longbow-data').spec;
 		expect(metadata.labels).toMatchObject(selector);
 		expect(service).toEqual({ ports: [{ name: 'data', port: 8080, targetPort: 'data', protocol: 'TCP' }] });
-		expect(only(objects, 'Pod').spec.containers[0].command).toEqual(['longbow-mesh']);
+		expect(only(objects, 'Pod').spec.containers[0].command[0]).toBe('node');
 		expect([...restrictedProblems(spec), ...objects.flatMap((each) => typeProblems(each) ?? [])]).toEqual([]);
 	});
 

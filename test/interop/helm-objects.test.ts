@@ -93,11 +93,11 @@ describe.runIf(present).each(RELEASES)('the objects of %j', (release) => {
 		}
 	});
 
-	it('the helm test pod queries the status API Service', async () => {
+	it('the helm test pod queries the metrics Service', async () => {
 		const objects = await render(release);
 		const { args } = only(objects, 'Pod').spec.containers[0];
-		const [host, port] = args[args.indexOf('--addr') + 1].split(':');
-		expect(only(objects, 'Service', host).spec.ports[0].port).toBe(Number(port));
+		const { hostname, port } = new URL(args[0]);
+		expect(only(objects, 'Service', hostname).spec.ports).toMatchObject([{ name: 'metrics', port: Number(port) }]);
 	});
 
 	it('names and labels are valid in Kubernetes', async () => {
@@ -131,17 +131,27 @@ describe.runIf(present)('the NetworkPolicy', () => {
 		expect(await opened({ enabled: false })).toEqual(['TCP 3001', 'TCP 9090', 'TCP 3000']);
 	});
 
-	it('opens other ports to the configured peers, and the status API always to members and the test pod', async () => {
+	it('opens other ports to the configured peers, and the status API always to members', async () => {
 		const operators = [{ podSelector: { matchLabels: { role: 'operator' } } }];
 		const portRules = { meta: { from: operators }, metrics: { from: operators }, data: { enabled: false } };
 		const objects = await render({ ...BLUE, values: { networkPolicy: portRules } });
 		const [, , meta, metrics, ...more] = only(objects, 'NetworkPolicy').spec.ingress;
 		expect(more).toEqual([]);
-		expect(metrics.from).toEqual(operators);
-		const [own, test, ...others] = meta.from.map(({ podSelector }: KubeObject) => podSelector.matchLabels);
+		expect(metrics.from.slice(1)).toEqual(operators);
+		const [own, ...others] = meta.from.map(({ podSelector }: KubeObject) => podSelector.matchLabels);
 		expect(selects(own, podOf(objects))).toBe(true);
-		expect(selects(test, only(objects, 'Pod'))).toBe(true);
 		expect(others).toEqual([{ role: 'operator' }]);
+	});
+
+	it.each([
+		[{ from: [{ podSelector: { matchLabels: { role: 'operator' } } }] }, 2],
+		[{ enabled: false }, 1],
+	])('opens the metrics to the pod of helm test with %j', async (metrics, peers) => {
+		const objects = await render({ values: { networkPolicy: { metrics } } });
+		const { ingress } = only(objects, 'NetworkPolicy').spec;
+		const { from } = ingress.find((rule: KubeObject) => ports(rule).includes('TCP 9090'));
+		expect(from).toHaveLength(peers);
+		expect(selects(from[0].podSelector.matchLabels, only(objects, 'Pod'))).toBe(true);
 	});
 
 	it('restricts egress to peers, DNS and, with the k8s provider, the API server', async () => {
