@@ -78,6 +78,7 @@ const MAPPINGS: readonly (readonly [path: string, value: unknown, variable: stri
 	['healthCheck', { tcp: 3000, timeout: '500ms' }, 'LONGBOW_HEALTH_CHECK_TIMEOUT', '500ms'],
 	['healthCheck', { tcp: 3000, failureThreshold: 2 }, 'LONGBOW_HEALTH_CHECK_FAILURE_THRESHOLD', '2'],
 	['healthCheck', { tcp: 3000, successThreshold: 4 }, 'LONGBOW_HEALTH_CHECK_SUCCESS_THRESHOLD', '4'],
+	['statusCidrs', ['10.0.0.0/8', 'fd00::/8'], 'LONGBOW_STATUS_CIDRS', '10.0.0.0/8,fd00::/8'],
 	['eventHandlers', ['/all.sh', 'query:load=echo "1"'], 'LONGBOW_EVENT_HANDLERS', '/all.sh\nquery:load=echo "1"'],
 ];
 /** Variables that come from the pod, and those that only `extraEnv` sets. */
@@ -110,6 +111,7 @@ const REJECTED: readonly (readonly [path: string, value: unknown, says: string])
 	['gossip.keys', ['secret'], 'does not match pattern'],
 	['adminToken.forAll', true, 'minLength: got 0, want 1'],
 	['gossip.allowCidrs', ['everywhere'], 'does not match pattern'],
+	['statusCidrs', ['everywhere'], 'does not match pattern'],
 	['gossip.allowNames', ['a,b'], 'does not match pattern'],
 	['gossip.tags', { lb: '1' }, 'invalid propertyName'],
 	['gosip', {}, "additional properties 'gosip' not allowed"],
@@ -174,7 +176,7 @@ describe.runIf(present)('values', () => {
 		const values = { replicas };
 		const objects = await render({ values });
 		expect(only(objects, 'StatefulSet').spec).not.toHaveProperty('replicas');
-		expect(only(objects, 'Pod').spec.containers[0].args.join(' ')).toContain('--expect 1 ');
+		expect(only(objects, 'Pod').spec.containers[0].args.at(-1)).toBe('1');
 		expect(await renderNotes({ values })).toMatch(/: members named .*\nTheir number is left to an autoscaler/);
 	});
 
