@@ -1,4 +1,4 @@
-// What `helm upgrade` does to a StatefulSet on a real API server, where rendering alone does not show it.
+// What Helm does to a StatefulSet and its keys on a real API server, where rendering alone does not show it.
 
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,6 +20,10 @@ const present = hasTools(WHAT, 'kube-apiserver', 'etcd', 'openssl') && kubeTools
 const GUIDE = readFileSync(new URL('../../deploy/helm/longbow/README.md', import.meta.url), 'utf8');
 const STEPS_TO_NULL = /```sh\n([^`]*keep-replicas[^`]*)```/.exec(GUIDE)![1]!;
 const STATE_ON_CLAIM = /```yaml\n(volumeClaimTemplates[^`]*)```/.exec(GUIDE)![1]!;
+const MANUAL = readFileSync(new URL('../../docs/kubernetes.md', import.meta.url), 'utf8');
+const READ_KEY = /^.*kubectl get secret.*$/m.exec(MANUAL)![0];
+const GENERATED = 'longbow-generated-key';
+const KEY = Buffer.alloc(32, 'key').toString('base64');
 const MODES = ['--server-side=false', '--server-side=true'];
 const OVERRIDE = `--set-json 'extraEnv=[{"name":"LONGBOW_NODE_ID","value":"east-$(POD_NAME)"}]'`;
 const STATEFUL = {
@@ -51,21 +55,16 @@ function firstName({ template }: KubeObject): string | undefined {
 	return environmentOf(template.spec.containers[0], 'longbow-0', { address: '' }).LONGBOW_NODE_ID;
 }
 
+/** The keys that a new pod of the release would get. */
+async function keysNow(): Promise<string | undefined> {
+	return server.keysOf((await server.get('statefulset/longbow')).spec.template);
+}
+
+async function keysAfter(chart: string, ...flags: string[]): Promise<string | undefined> {
+	return server.keysOf((await apply(chart, ...flags)).template);
+}
+
 function testUpgrades(): void {
-	beforeAll(async () => {
-		network = await Network.create({ hosts: 1 });
-		server = new KubeServer(network.hosts[0]!);
-		symlinkSync(join(CHART, '../..'), join(server.directory, 'deploy'));
-		await server.start();
-	}, TEST_MS);
-
-	afterEach(() => server.sh('helm uninstall longbow'), TEST_MS);
-
-	afterAll(() => {
-		network.close();
-		server[Symbol.dispose]();
-	});
-
 	it.each(MODES)('%s keeps the size with replicas: null, and applies an override', async (mode) => {
 		await apply(CHART, mode, '--set replicas=null');
 		await server.sh('kubectl scale statefulset longbow --replicas=10');
@@ -102,7 +101,7 @@ function testUpgrades(): void {
 		};
 		const { template, volumeClaimTemplates } = await applyWith('1Gi');
 		const [{ env, volumeMounts }] = template.spec.containers;
-		expect(volumeMounts).toEqual([{ name: volumeClaimTemplates[0].metadata.name, mountPath: '/data' }]);
+		expect(volumeMounts).toContainEqual({ name: volumeClaimTemplates[0].metadata.name, mountPath: '/data' });
 		expect(env).toContainEqual({ name: 'LONGBOW_STATE_DIR', value: '/data/mesh' });
 		await expect(applyWith('2Gi')).rejects.toThrow('updates to statefulset spec for fields other than');
 	});
@@ -114,6 +113,89 @@ function testUpgrades(): void {
 	});
 }
 
+function testNewReleases(): void {
+	it('has a key of its own, which its notes and the manual show how to read', async () => {
+		const key = await keysAfter(CHART, `--set-json 'args=["agent","--gossip-label-selector=a"]'`);
+		expect(Buffer.from(key!, 'base64')).toHaveLength(32);
+		expect(await server.sh(/kubectl .* get secret .*/.exec(await server.sh('helm get notes longbow'))![0])).toBe(key);
+		expect(await server.sh(`${READ_KEY}; cat gossip.keys`)).toBe(key);
+		await server.sh(`helm uninstall longbow; kubectl delete secret ${GENERATED}`);
+		expect(await keysAfter(CHART)).not.toBe(key);
+	});
+
+	it.each([
+		'gossip.label=shared',
+		'gossip.compat=serf',
+		'extraEnv[0].name=LONGBOW_GOSSIP_KEYS,extraEnv[0].value=key',
+		'extraEnvFrom[0].secretRef.name=mine',
+		'args={agent,--config,mesh.yaml}',
+	])('gets no key with %s, and its notes say how to set one', async (value) => {
+		expect(await keysAfter(CHART, `--set '${value}'`)).toBeUndefined();
+		expect(await server.sh('helm get notes longbow')).toMatch(/NOT encrypted.*gossip\.keysSecret\.name/s);
+	});
+
+	it('keeps a rotated key through upgrades, a rollback, a new StatefulSet and a new installation', async () => {
+		const key = await keysAfter(CHART);
+		expect(await keysAfter(CHART, '--set gossip.label=shared')).toBe(key);
+		await server.sh(`kubectl patch secret ${GENERATED} --patch='{"stringData":{"keys":"${KEY}"}}'`);
+		await server.sh('helm rollback longbow');
+		expect(await keysNow()).toBe(KEY);
+		await server.sh('kubectl delete statefulset longbow');
+		expect(await keysAfter(CHART, '--reuse-values')).toBe(KEY);
+		await server.sh('helm uninstall longbow');
+		expect(await keysAfter(CHART)).toBe(KEY);
+	});
+
+	it('does not drop the encryption when its Secret is deleted', async () => {
+		const installed = await apply(CHART);
+		await server.sh(`kubectl delete secret ${GENERATED}`);
+		expect(await apply(CHART)).toEqual(installed);
+	});
+
+	it("changes to the user's keys only if they begin with the generated one", async () => {
+		const key = await keysAfter(CHART);
+		await server.sh(`kubectl create secret generic other --from-literal=keys=${KEY},${key}`);
+		for (const value of [`gossip.keys={${KEY}}`, 'gossip.keysSecret.name=other', 'gossip.keysSecret.name=missing'])
+			await expect(apply(CHART, `--set '${value}'`)).rejects.toThrow(`with the key in the Secret ${GENERATED}`);
+		const mine = `# ${KEY} is next\n${key}\n${KEY}\n`;
+		server.write('ring', mine);
+		await server.sh('kubectl create secret generic mine --from-file=ring');
+		expect(await keysAfter(CHART, '--set gossip.keysSecret.name=mine,gossip.keysSecret.key=ring')).toBe(mine);
+		expect(await keysAfter(CHART, `--set 'gossip.keys={${KEY}}'`)).toBe(KEY);
+	});
+}
+
+function testInstalledReleases(): void {
+	it.each([undefined, KEY])('keeps the keys %s, also beside the Secret of an uninstalled release', async (key) => {
+		await server.sh(`kubectl create secret generic ${GENERATED} --from-literal=keys=left-over`);
+		const values = key === undefined ? '' : `--set 'gossip.keys={${key}}'`;
+		const installed = await apply(RELEASED_CHART, values);
+		expect(await apply(CHART, '--reuse-values')).toEqual(installed);
+		expect(await apply(CHART, values)).toEqual(installed);
+		expect(await keysNow()).toBe(key);
+		await server.sh('helm rollback longbow 1');
+		expect(await keysNow()).toBe(key);
+	});
+}
+
 describeInNamespaces('a real API server', () => {
-	describe.runIf(present)('helm upgrade', { timeout: TEST_MS }, testUpgrades);
+	describe.runIf(present)('with the chart', { timeout: TEST_MS }, () => {
+		beforeAll(async () => {
+			network = await Network.create({ hosts: 1 });
+			server = new KubeServer(network.hosts[0]!);
+			symlinkSync(join(CHART, '../..'), join(server.directory, 'deploy'));
+			await server.start();
+		}, TEST_MS);
+
+		afterEach(() => server.sh('helm uninstall longbow; kubectl delete secrets --all'), TEST_MS);
+
+		afterAll(() => {
+			network.close();
+			server[Symbol.dispose]();
+		});
+
+		describe('helm upgrade', testUpgrades);
+		describe('a new release', testNewReleases);
+		describe('an installed release', testInstalledReleases);
+	});
 });

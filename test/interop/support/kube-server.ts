@@ -89,7 +89,18 @@ export class KubeServer implements Disposable {
 	async startPod(template: KubeObject, name: string, host: Host): Promise<Agent> {
 		const account = await this.createPod(template, name, host);
 		const env = { ...environmentOf(template.spec.containers[0], name, host), ...this.podVariables };
+		const keys = await this.keysOf(template);
+		if (keys !== undefined) {
+			env.LONGBOW_GOSSIP_KEYS_FILE = join(account, 'keys');
+			writeFileSync(env.LONGBOW_GOSSIP_KEYS_FILE, keys);
+		}
 		return Agent.start(host, { name, env, wrapper: podCommand(account, name) });
+	}
+
+	/** The text of the keys file that a pod of the chart would mount, if it has one. */
+	async keysOf({ spec }: KubeObject): Promise<string | undefined> {
+		const secret = spec.volumes?.find(({ name }: KubeObject) => name === 'gossip-keys')?.secret;
+		return secret && atob((await this.get(`secret/${secret.secretName}`)).data[secret.items[0].key]);
 	}
 
 	/** The variables by which a pod finds this server. */
