@@ -16,7 +16,7 @@ export function serviceFailure(error: FlightError, addr: string, command: string
 			: `The connection failed (${message}).`;
 		// The HTTP parser rejects the HTTP/2 frames of a status API.
 		const asAgent = message.includes('HPE_')
-			? [`longbow-mesh ${command} --addr ${shellWord(new URL(addr).host)}        if it is the status API of an agent`]
+			? [`longbow-mesh ${command} --addr ${shellWord(addr.split('/')[2]!)}        if it is the status API of an agent`]
 			: [];
 		const hints = [...asAgent, MOUNTED];
 		return new CliError(`no node answers at ${addr}`, { code: 'NO_NODE', cause: error, why, hints });

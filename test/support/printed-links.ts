@@ -15,6 +15,7 @@ export const PRINTED_LINKS: Readonly<Record<string, RegExp>> = {
 	'docs/kubernetes.md': /extraContainers/,
 	'docs/kubernetes.md#a-service-beside-the-agent': /extraContainers/,
 	'docs/kubernetes.md#autoscaling': /replicas: null/,
+	'docs/kubernetes.md#encryption': /generates a key/,
 	'docs/kubernetes.md#network-policy': /7946/,
 	'docs/kubernetes.md#several-releases': /release names must differ/,
 	'docs/large-clusters.md': /wmem_max/,

@@ -112,7 +112,7 @@ function placeOf(host: string): string {
 	const interfaces = Object.entries(hostInterfaces());
 	if (interfaces.length === 0) return 'on an unknown interface';
 	for (const [name, addresses] of interfaces) {
-		if (addresses?.some(({ address }) => address === host)) return `on ${name}`;
+		if (addresses?.some(({ address }) => address === canonicalHost(host))) return `on ${name}`;
 	}
 	// The system lists only 127.0.0.1 of the loopback network.
 	return isLoopback(host) ? 'reachable only from this host' : 'not on a local interface, so probably behind NAT';
