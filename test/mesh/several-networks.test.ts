@@ -13,6 +13,8 @@ const PUBLIC = '203.0.113.0/24';
 const FIRST = ['10.0.1.1'];
 const ALL = ['10.0.1.1', '10.0.1.2', '10.0.1.3'];
 const STALE = ['10.9.0.1', '10.9.0.2', '10.9.0.3'];
+/** Without keys, a node avoids the public network. */
+const ENCRYPTED: MeshOptions = { keys: [new Uint8Array(32).fill(1)] };
 const LONG_PERIOD: MeshOptions = { protocolPeriodMs: 5_000, ackTimeoutMs: 1_000, suspicionTimeoutMs: 25_000 };
 
 const onlyPrivate: Layout = (n) => [{ address: `10.0.1.${n}`, carries: 'all' }];
@@ -35,8 +37,9 @@ async function add(cluster: MultihomedCluster, count: number, layout: Layout, op
 
 /** After the situation, all members must be alive in this network and stay so. None may have been declared dead. */
 async function expectSettled(network: string, situation: (cluster: MultihomedCluster) => Promise<void>): Promise<void> {
-	for (const seed of SEEDS) {
-		const cluster = new MultihomedCluster(seed);
+	const kinds = network === PUBLIC ? [ENCRYPTED] : [ENCRYPTED, {}];
+	for (const [seed, options] of SEEDS.flatMap((each) => kinds.map((kind) => [each, kind] as const))) {
+		const cluster = new MultihomedCluster(seed, options);
 		await cluster.run(async () => {
 			await situation(cluster);
 			await cluster.sleep(15_000);

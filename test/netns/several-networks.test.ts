@@ -67,7 +67,7 @@ describeInNamespaces('a cluster on hosts with two networks', () => {
 		onTestFinished(() => network.close());
 		await addDefaultNetwork(network, false);
 		const code = `import { createMesh } from 'longbow-mesh';
-			const mesh = await createMesh();
+			const mesh = await createMesh({ allowCidrs: ['0.0.0.0/0'] });
 			await mesh.join(['10.77.0.9']).catch((error) => console.log(error.code, mesh.address.host));
 			await mesh.close();`;
 		const command = [process.execPath, '--input-type=module', '-e', code];

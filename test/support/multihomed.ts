@@ -87,15 +87,20 @@ export class MultihomedCluster {
 	readonly names: Map<string, readonly string[]> = new Map();
 	/** The name of a member for each time that a node has declared it dead. */
 	readonly deaths: string[] = [];
+	/** The warnings of all nodes, as `name code: message`. */
+	readonly warnings: string[] = [];
 	/** Counts the changes of state and address in all views. */
 	changes = 0;
 	readonly #scheduler = new Scheduler();
 	readonly #processes: SimProcess[] = [];
 	readonly #seed: number;
+	readonly #common: MeshOptions;
 	readonly #random: Random;
 	readonly #sockets: Sockets;
 
-	constructor(seed: number) {
+	/** `common`: the options of all nodes. */
+	constructor(seed: number, common: MeshOptions = {}) {
+		this.#common = common;
 		this.#seed = seed;
 		this.#random = seededRandom(seed);
 		this.#sockets = new Sockets(this.#scheduler.time, this.#random);
@@ -128,12 +133,12 @@ export class MultihomedCluster {
 			orderSeed: this.#seed,
 			disk: new Map(),
 			lookup: (host) => this.names.get(host) ?? [],
-			warn: () => undefined,
+			warn: (message, { code }) => this.warnings.push(`${name} ${code}: ${message}`),
 			forbidsDetourTo: () => false,
 		};
 		const process = new MultihomedProcess(parts, interfaces);
 		this.#processes.push(process);
-		const node = await startNode({ name, ...options }, process);
+		const node = await startNode({ name, ...this.#common, ...options }, process);
 		node.on('event', (event) => {
 			if (event.type === 'state' || event.type === 'update') this.changes++;
 			if (event.type === 'state' && event.to === 'dead') this.deaths.push(event.member.name);

@@ -25,6 +25,7 @@ const ADVICE = {
 	refused: 'check the host and the port, and that the peer is running',
 	'no-answer': 'check the host and the port, firewalls, and that keys, label and allow lists are those of the peers',
 } as const;
+export const PUBLIC_ADVICE = 'set keys on all members, or list their networks in allowCidrs';
 const SAME_LABEL_ADVICE = 'give all members the same keys, and each cluster its own label';
 
 /** The texts are those of key rejections, and of memberlist's stream errors. The first match counts. */
@@ -87,6 +88,8 @@ export function rejectedPeer({ code, detail, from }: Extract<MeshEvent, { type: 
 	if (from === undefined) return undefined;
 	if (code === 'bad-label') return causeOf('label', `${from.host} contacts this node with another label (${detail})`);
 	if (code === 'cannot-decrypt') return causeOf('key', `${from.host} contacts this node with another key`);
+	if (code === 'public-address')
+		return { cause: 'allow-list', problem: `this node ignores the public address ${from.host}`, advice: PUBLIC_ADVICE };
 	if (code !== 'address-not-allowed' && code !== 'name-not-allowed') return undefined;
 	return causeOf('allow-list', `the allow lists of this node reject ${detail} from ${from.host}`);
 }

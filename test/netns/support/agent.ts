@@ -14,6 +14,7 @@ interface LogLine {
 	readonly from?: string;
 	readonly to?: string;
 	readonly reason?: string;
+	readonly code?: string;
 }
 
 /** A state transition of a member in one agent's view. */
@@ -51,6 +52,8 @@ export class Agent {
 	readonly unsent: string[] = [];
 	/** What it has logged about hosts that may not read its status. */
 	readonly denied: string[] = [];
+	/** The codes of its warnings. */
+	readonly warnings: string[] = [];
 	readonly #process: Running;
 	readonly #view = new Map<string, string>();
 	#readyAt: number | undefined;
@@ -126,6 +129,7 @@ export class Agent {
 		if (line.event === 'ready') this.#readyAt = Date.parse(line.time);
 		const { member, from, to, reason = '' } = line;
 		if (line.event === 'discovery') this.discovery.push(reason);
+		if (line.code !== undefined) this.warnings.push(line.code);
 		if (line.event === 'unsent') this.unsent.push(reason);
 		if (line.event === 'denied') this.denied.push(reason);
 		if (line.event !== 'state' || member === undefined || from === undefined || to === undefined) return;

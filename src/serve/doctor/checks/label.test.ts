@@ -27,6 +27,20 @@ it('reports unreadable packets of a host that also scrapes, and names that host 
 	});
 });
 
+it('names an ignored public address and both ways to admit it, until a member joins from there', () => {
+	const [alone, joined] = [
+		testSource(),
+		testSource([testMember('a'), testMember('b', { address: { host: HOST, port: 7946 } })]),
+	];
+	for (const source of [alone, joined]) reject(source, 80_000, 'public-address', 'a packet');
+	expect(check(alone)).toMatchObject({
+		result: 'warn',
+		text: `1 packet rejected from ${HOST}: public addresses cannot join`,
+		try: [[expect.stringContaining('set keys'), { setting: 'allowCidrs' }, expect.anything()]],
+	});
+	expect(check(joined).result).toBe('pass');
+});
+
 it('does not take a scrape for the return of a mismatch that a join has resolved', () => {
 	const source = testSource([testMember('a'), testMember('b', { address: { host: HOST, port: 7946 } })]);
 	reject(source, 80_000, 'unknown-type', 'message type 99');
