@@ -68,6 +68,23 @@ describe('defaultAdvertiseHost', () => {
 	});
 });
 
+describe('a routable address on the loopback interface', () => {
+	it.each([
+		[['10.0.0.1/32'], ['169.254.0.1/16'], '0.0.0.0', '10.0.0.1'],
+		[['fd00::1/128'], ['fe80::1/64'], '::', 'fd00::1'],
+		[['10.0.0.1/32', 'fd00::1/128'], [], '0.0.0.0', '10.0.0.1'],
+		[['10.9.9.9/32'], ['10.0.1.1/24'], '0.0.0.0', '10.0.1.1'],
+		[['10.9.9.9/32'], ['fd00::2/64'], '::', 'fd00::2'],
+		[['fd09::9/128'], ['10.0.1.1/24'], '0.0.0.0', '10.0.1.1'],
+	])('counts last: with %j beside %j, the node binds %s and advertises %s', async (onLo, eth0, bound, advertised) => {
+		const added = onLo.map((cidr) => ({ ...address(cidr), internal: true }));
+		const interfaces = { lo: [...lo, ...added], eth0: eth0.map(address) };
+		expect(defaultBindHost([], interfaces)).toBe(bound);
+		const routes: HostRoutes = { interfaces: () => interfaces, sourceOf: async () => undefined };
+		expect(await defaultAdvertiseHost(bound, [], undefined, routes)).toBe(advertised);
+	});
+});
+
 describe('defaultBindHost', () => {
 	it('follows the IP family of the peers if the interfaces cannot be listed', () => {
 		expect(defaultBindHost(['fd00::2'], {})).toBe('::');
