@@ -94,6 +94,17 @@ describe('discovery by DNS', () => {
 		expect(asked('A 10.0.1.10')).toBe(0);
 	});
 
+	it('counts a name with only wildcard addresses as missing, and keeps its peers', async () => {
+		const blocked = { type: 'AAAA', address: '::' } as const;
+		server.zone.set('mesh.test', [{ type: 'A', address: '10.0.0.9' }, blocked]);
+		const discovery = discover('mesh.test');
+		const lists = reading(discovery);
+		await until('a first list', () => lists.length === 1);
+		server.zone.set('mesh.test', [{ type: 'A', address: '0.0.0.0' }, blocked]);
+		await until('the problem is seen', () => discovery.health.problem?.code === 'unresolved');
+		expect(lists).toEqual(['10.0.0.9:7946']);
+	});
+
 	it('knows the TTL of a name with more than 256 addresses', async () => {
 		server.zone.set(
 			'mesh.test',

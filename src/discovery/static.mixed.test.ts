@@ -115,6 +115,24 @@ describe('static discovery', () => {
 		await reader.stop();
 	});
 
+	it.each(['0.0.0.0', '::', '::ffff:0.0.0.0'])(
+		'counts a name that resolves only to %s as missing',
+		async (wildcard) => {
+			const answers: Record<string, string[]> = { a: [wildcard, '10.0.0.1'] };
+			const discovery = discover(['a:1'], resolver(answers));
+			const reader = reading(discovery);
+			await vi.advanceTimersByTimeAsync(1_000);
+			answers.a = [wildcard];
+			await vi.advanceTimersByTimeAsync(60_000);
+			await reader.stop();
+			expect(reader.lists).toEqual(['10.0.0.1:1']);
+			expect(discovery.health.problem).toEqual({
+				code: 'unresolved',
+				text: expect.stringContaining(`a resolves only to the wildcard address ${wildcard}`),
+			});
+		},
+	);
+
 	it('resolves names periodically and yields only changes', async () => {
 		const answers: Record<string, string[]> = { a: ['10.0.0.1', '10.0.0.2'] };
 		const resolve = resolver(answers);

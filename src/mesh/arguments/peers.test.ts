@@ -26,3 +26,11 @@ it('a join names the provider dns for an SRV name, and repeats the error for any
 	const { failed } = await resolvePeers(['_shop._tcp.example', 'typo'], 7946, () => Promise.reject(error));
 	expect(failed.map(({ reason }) => reason)).toEqual([expect.stringContaining('provider dns'), 'not found']);
 });
+
+it('a join contacts no wildcard address, and fails for a name that has no other', async () => {
+	const resolve = async (name: string) => (name === 'blocked' ? ['0.0.0.0'] : ['::', '10.0.0.2']);
+	expect(await resolvePeers(['blocked', 'seed'], 7946, resolve)).toEqual({
+		addresses: [{ host: '10.0.0.2', port: 7946 }],
+		failed: [{ address: { host: 'blocked', port: 7946 }, ok: false, reason: expect.stringContaining('wildcard') }],
+	});
+});

@@ -42,7 +42,7 @@ it.each<[MeshOptions, string]>([
 	[{ bindHost: 'typo' }, 'bindHost: typo does not exist (ENOTFOUND); check with: getent ahosts typo'],
 	[{ advertise: 'eth0' }, 'looks like a network interface; to choose a network, list its subnet in allowCidrs'],
 	[{ bindHost: 'enp0s8' }, 'allowCidrs'],
-	[{ advertise: 'blocked' }, 'advertise: blocked has no record of this type'],
+	[{ advertise: 'blocked' }, 'advertise: blocked resolves only to the wildcard address 0.0.0.0'],
 	[{ advertise: 'six', bindHost: '0.0.0.0' }, 'advertise: six has the addresses fd00::7, but the node is bound to'],
 ])('%j fails the start', async (given, message) => {
 	const error = { code: 'MESH_START_FAILED', message: expect.stringContaining(message) };

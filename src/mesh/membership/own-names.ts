@@ -1,7 +1,7 @@
 // Resolves the host names in `bindHost` and `advertise`, because sockets and gossip take only IP addresses.
 
-import { nameProblem, noRecord, parsePeer } from '../../discovery/index.ts';
-import { canReach, isLinkLocal, isLoopback, isOwnHost, isWildcard } from '../../net/index.ts';
+import { nameProblem, parsePeer, usableHosts } from '../../discovery/index.ts';
+import { canReach, isLinkLocal, isLoopback, isOwnHost } from '../../net/index.ts';
 import { formatAddress, ipBytes } from '../../swim/index.ts';
 import { meshError } from '../api/errors.ts';
 import type { MeshOptions } from '../api/mesh.ts';
@@ -48,10 +48,7 @@ async function addressOf(
 
 async function allAddressesOf(option: string, name: string, { resolve, routes }: Lookup): Promise<readonly string[]> {
 	try {
-		// Name servers that block a name answer with a wildcard.
-		const found = (await resolve(name)).filter((host) => !isWildcard(host));
-		if (found.length === 0) throw noRecord();
-		return found;
+		return usableHosts(await resolve(name));
 	} catch (cause) {
 		const isInterface = Object.hasOwn(routes.interfaces(), name) || INTERFACE_NAME.test(name);
 		const problem = isInterface
