@@ -1,9 +1,11 @@
 // Validates options by starting a node that has no sockets and writes no files.
 
 import { resolve } from 'node:path';
+import { createStaticDiscovery } from '../discovery/index.ts';
 import { checkJournalPath } from '../journal/index.ts';
 import { causedBy } from './api/errors.ts';
 import type { MeshOptions } from './api/mesh.ts';
+import { DEFAULT_PORT } from './arguments/options.ts';
 import { startNode } from './create-mesh.ts';
 import { nullTransport } from './null-transport.ts';
 import type { StateStorage } from './runtime/runtime.ts';
@@ -13,7 +15,11 @@ import { createSystemRuntime } from './system-runtime.ts';
 export async function dryRun({ journal, ...options }: MeshOptions): Promise<void> {
 	const system = createSystemRuntime();
 	const node = await startNode(
-		{ ...options, discovery: [] },
+		// Whether there are providers decides if a host with only a public address starts.
+		{
+			...options,
+			discovery: options.discovery?.map(() => createStaticDiscovery({ peers: [], defaultPort: DEFAULT_PORT })),
+		},
 		{
 			...system,
 			transport: ({ host, port }) => nullTransport({ host, port: port || 65_535 }),

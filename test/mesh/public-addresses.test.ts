@@ -51,7 +51,7 @@ describe('a node without keys or an allow list', () => {
 			);
 		}));
 
-	it.each([{}, { seeds: ['203.0.113.2'] }, { seeds: ['mesh.example'] }, { allowNames: ['n*'] }])(
+	it.each([{}, { seeds: ['10.0.1.2'] }, { seeds: ['localhost'] }, { allowNames: ['n*'] }])(
 		'does not start on a host with only a public address, given %j',
 		(options) =>
 			onHosts((cluster) =>
@@ -61,6 +61,17 @@ describe('a node without keys or an allow list', () => {
 				}),
 			),
 	);
+
+	it('ignores public addresses until its seed name has one, also on a host without a private address', () =>
+		onHosts(async (cluster) => {
+			const first = await cluster.start(onlyPublic(1), { seeds: ['mesh.example'] });
+			await cluster.start(onlyPublic(2), JOINS_PUBLICLY);
+			await cluster.sleep(10_000);
+			expect(viewOf(first)).toEqual(['alive 203.0.113.1']);
+			cluster.names.set('mesh.example', ['203.0.113.1']);
+			await cluster.sleep(60_000);
+			expect(viewOf(first)).toEqual(['alive 203.0.113.1', 'alive 203.0.113.2']);
+		}));
 
 	it('accepts a public member that has joined through another node, but no stranger', () =>
 		onHosts(async (cluster) => {
@@ -91,12 +102,17 @@ describe('a node without keys or an allow list', () => {
 
 describe('a public address can join', () => {
 	it.each<[string, typeof both, MeshOptions]>([
-		['a key, although it still accepts clear text', onlyPublic, { keys: KEYS, verifyIncoming: false, verifyOutgoing: false }],
+		[
+			'a key, although it still accepts clear text',
+			onlyPublic,
+			{ keys: KEYS, verifyIncoming: false, verifyOutgoing: false },
+		],
 		['an allow list', onlyPublic, { allowCidrs: ['203.0.113.0/24'] }],
 		['a public address to advertise', onlyPublic, { advertise: '203.0.113.1' }],
 		['a public address to bind', onlyPublic, { bindHost: '203.0.113.1' }],
-		['a public seed', both, { seeds: ['203.0.113.7'] }],
+		['a public seed', onlyPublic, { seeds: ['203.0.113.7'] }],
 		['a seed name with only its own public address', both, { seeds: ['mesh.example'] }],
+		['such a name, and no private address', onlyPublic, { seeds: ['mesh.example'] }],
 	])('a node with %s', (_, layout, options) =>
 		onHosts(async (cluster) => {
 			cluster.names.set('mesh.example', ['203.0.113.1']);
@@ -108,10 +124,10 @@ describe('a public address can join', () => {
 		}),
 	);
 
-	it('a node that passes it to join', () =>
+	it('a node that passes it to join, also without TCP', () =>
 		onHosts(async (cluster) => {
 			const other = await cluster.start(onlyPublic(1), OPEN);
-			const joining = await cluster.start(both(2));
+			const joining = await cluster.start(both(2), { streams: false });
 			await joining.join(['203.0.113.1']);
 			await cluster.sleep(10_000);
 			expect(viewOf(other)).toEqual(['alive 203.0.113.1', 'alive 203.0.113.2']);

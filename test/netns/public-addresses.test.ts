@@ -14,7 +14,8 @@ async function twoHosts(): Promise<readonly [Host, Host]> {
 	const network = await Network.create({ hosts: 2 });
 	onTestFinished(() => network.close());
 	const [inside, outside] = network.hosts as [Host, Host];
-	const batch = ({ namespace }: Host, ...lines: string[]) => run('ip', ['-n', namespace, '-batch', '-'], lines.join('\n'));
+	const batch = ({ namespace }: Host, ...lines: string[]) =>
+		run('ip', ['-n', namespace, '-batch', '-'], lines.join('\n'));
 	await batch(inside, 'address add 203.0.113.1/24 dev eth0');
 	await batch(outside, 'address flush dev eth0', 'address add 203.0.113.2/24 dev eth0');
 	return [inside, outside];
@@ -30,7 +31,9 @@ describeInNamespaces('an agent without keys or an allow list', () => {
 		const first = await Agent.start(inside, { name: 'first' });
 		await Agent.start(outside, { name: 'stranger', seeds, env: { LONGBOW_GOSSIP_ALLOW_CIDRS: '0.0.0.0/0' } });
 		await until('the address is logged', () => first.warnings.includes('MESH_ADDRESS_IGNORED'), WITHIN_MS);
-		expect(await command(inside, 'doctor', '--only', 'label')).toContain('from 203.0.113.2: public addresses cannot join');
+		expect(await command(inside, 'doctor', '--only', 'label')).toContain(
+			'from 203.0.113.2: public addresses cannot join',
+		);
 
 		const env = { LONGBOW_GOSSIP_PORT: '7947', LONGBOW_META_ADDR: ':3002', LONGBOW_METRICS_ADDR: ':9091' };
 		await Agent.start(inside, { name: 'neighbour', seeds, env });
@@ -38,10 +41,16 @@ describeInNamespaces('an agent without keys or an allow list', () => {
 		expect(first.those('alive')).toEqual(['neighbour']);
 	});
 
-	it('does not start with only a public address, and names both ways out', async () => {
+	it('names both ways out if it has only a public address, and starts only if discovery may name one', async () => {
 		const [, outside] = await twoHosts();
 		await expect(command(outside, 'agent')).rejects.toThrow(
 			/203\.0\.113\.2 could join.*LONGBOW_GOSSIP_KEYS_FILE.*LONGBOW_GOSSIP_ALLOW_CIDRS/s,
 		);
+		const env = {
+			LONGBOW_GOSSIP_DISCOVERY_PROVIDER: 'dns',
+			LONGBOW_GOSSIP_DNS_RECORD: 'mesh.test',
+			LONGBOW_GOSSIP_DNS_SERVERS: '127.0.0.1:53',
+		};
+		await Agent.start(outside, { name: 'listed', env });
 	});
 });
