@@ -31,6 +31,7 @@ const REJECT_CODES: Readonly<Record<RejectCode, true>> = {
 	'name-conflict': true,
 	'address-not-allowed': true,
 	'name-not-allowed': true,
+	'public-address': true,
 };
 const REASONS = Object.keys(REJECT_CODES) as readonly RejectCode[];
 
