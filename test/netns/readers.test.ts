@@ -1,4 +1,4 @@
-// Which hosts can read the status of an encrypted cluster, on both ports.
+// Which hosts can read the status of an agent, on both ports.
 
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -10,7 +10,7 @@ import { Agent } from './support/agent.ts';
 import { describeInNamespaces } from './support/describe.ts';
 import { type Host, Network, run } from './support/namespaces.ts';
 
-describeInNamespaces('the status of an encrypted cluster', () => {
+describeInNamespaces('the status of an agent', () => {
 	let network: Network;
 	let folder: string;
 	let agent: Agent;
@@ -77,6 +77,18 @@ describeInNamespaces('the status of an encrypted cluster', () => {
 			'a\nb\n',
 			expect.stringContaining('requires a client certificate'),
 			expect.stringContaining('may not read the status'),
+		]);
+	});
+
+	it('is open to private addresses, but not to public ones, if the cluster has no key', async () => {
+		const { listed: host, stranger, gateway: outsider } = hosts;
+		const open = await Agent.start(host, { name: 'c' });
+		await run('ip', ['-n', outsider.namespace, 'address', 'add', '203.0.113.9/32', 'dev', 'eth0']);
+		await run('ip', ['-n', outsider.namespace, 'route', 'add', host.address, 'dev', 'eth0', 'src', '203.0.113.9']);
+		await run('ip', ['-n', host.namespace, 'route', 'add', '203.0.113.9', 'dev', 'eth0']);
+		expect(await Promise.all([stranger, outsider].map((from) => members(from, `http://${open.http}`)))).toEqual([
+			'c\n',
+			expect.stringContaining('203.0.113.9 may not read the status'),
 		]);
 	});
 });
