@@ -8,6 +8,7 @@ import {
 	type UntypedServiceImplementation,
 } from '@grpc/grpc-js';
 import { textStart } from '../../src/swim/index.ts';
+import type { Connections } from './connections.ts';
 
 interface Request {
 	readonly service: string;
@@ -25,10 +26,12 @@ const MAX_WATCHERS = 64;
 /** Answers for the given services, and for `''`, which means the whole server. */
 export class HealthService {
 	readonly #services: ReadonlySet<string>;
+	readonly #connections: Connections;
 	readonly #watchers = new Set<WatchCall>();
 
-	constructor(services: Iterable<string>) {
+	constructor(services: Iterable<string>, connections: Connections) {
 		this.#services = new Set(['', ...services]);
+		this.#connections = connections;
 	}
 
 	get handlers(): UntypedServiceImplementation {
@@ -59,6 +62,7 @@ export class HealthService {
 			return;
 		}
 		this.#watchers.add(call);
+		this.#connections.keep(call);
 		call.on('cancelled', () => this.#watchers.delete(call));
 		call.write({ status: this.#services.has(call.request.service) ? 'SERVING' : 'SERVICE_UNKNOWN' });
 	}

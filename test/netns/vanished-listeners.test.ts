@@ -1,5 +1,5 @@
 // The status API has 16 places for streams. Clients that vanish without closing their connections must not keep them,
-// but clients that return from an outage must.
+// and no client may be deaf after an outage.
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -15,7 +15,7 @@ import { describeInNamespaces } from './support/describe.ts';
 import { type Host, Network, run } from './support/namespaces.ts';
 
 const PROGRAM = fileURLToPath(new URL('./support/listeners-program.mjs', import.meta.url));
-/** Longer than TCP keep-alive needs to drop a connection. */
+/** Longer than TCP keep-alive would need to drop a connection. */
 const OUTAGE_MS = 30_000;
 /** Longer than the agent leaves a connection silent. */
 const FIREWALL_TIMEOUT_S = 65;
@@ -68,12 +68,11 @@ async function startAgent(scheme: string) {
 
 describeInNamespaces('listeners of a quiet topic', () => {
 	it.each(['http', 'https'])(
-		'lose their places when their host is lost, but not while they are suspended, over %s',
+		'lose their places when their host is lost, and learn of that when it returns, over %s',
 		async (scheme) => {
 			const { network, lost, healthy, listen, connections } = await startAgent(scheme);
-			const suspended = await listen(healthy, 4);
-			suspended.running.signal('SIGSTOP');
-			expect([suspended.accepted, (await listen(lost, 16)).accepted]).toEqual([4, 12]);
+			const [staying, vanishing] = [await listen(healthy, 4), await listen(lost, 16)];
+			expect([staying.accepted, vanishing.accepted]).toEqual([4, 12]);
 			await until('the agent has no unacknowledged data', async () => !(await connections()).includes('timer:(on'));
 			await network.setLink(lost, 'down');
 
@@ -81,18 +80,21 @@ describeInNamespaces('listeners of a quiet topic', () => {
 			await expect
 				.poll(async () => (accepted += (await listen(healthy, 16)).accepted), { timeout: 90_000, interval: 3_000 })
 				.toBe(12);
+			await network.setLink(lost, 'up');
+			const ends = () => vanishing.running.lines.filter((line) => line === 'status 14');
+			await vanishing.running.until('each listener has got UNAVAILABLE', () => ends().length === 12, 40_000);
+			expect(staying.running.lines).toEqual(['4']);
 		},
 		150_000,
 	);
 
-	it('get the next event after an outage of their network, also if a stream was rejected earlier', async () => {
-		const { network, lost, listen, publish, connections } = await startAgent('http');
-		const { running, accepted } = await listen(lost, 17);
-		expect(accepted).toBe(16);
-		await expect.poll(connections).toContain('keepalive');
-		await expect.poll(connections, { timeout: 60_000, interval: 1_000 }).not.toContain('timer:');
+	it('get the next event after an outage of their network, also if a stream is rejected meanwhile', async () => {
+		const { network, lost, healthy, listen, publish, connections } = await startAgent('http');
+		const { running, accepted } = await listen(lost, 16);
 
 		await network.setLink(lost, 'down');
+		expect([accepted, (await listen(healthy, 1)).accepted]).toEqual([16, 0]);
+		await expect.poll(async () => (await connections()).trim().split('\n')).toHaveLength(16);
 		await staysFor(OUTAGE_MS, async () => expect((await connections()).trim().split('\n')).toHaveLength(16));
 		await network.setLink(lost, 'up');
 		publish();

@@ -1,5 +1,5 @@
 // Opens streams of `MeshHear` on a quiet topic, prints how many the agent has accepted, and keeps those open.
-// It prints `event` for each one that arrives.
+// It prints `event` for each one that arrives, and the status of each stream that ends.
 // Arguments: the URL of the status API, the number of streams, and the admin token.
 
 import { once } from 'node:events';
@@ -19,6 +19,7 @@ async function isAccepted() {
 	});
 	call.end(Buffer.concat([Buffer.from([0, 0, 0, 0, action.length]), action]));
 	call.on('data', () => console.log('event'));
+	call.on('trailers', (trailers) => console.log(`status ${trailers['grpc-status']}`));
 	const [headers] = await once(call, 'response');
 	if (headers['grpc-status'] === undefined) return true;
 	session.destroy();
