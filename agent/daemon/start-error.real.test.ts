@@ -29,7 +29,7 @@ describe('startError', () => {
 		expect(error).toMatchObject({
 			message: 'UDP 7946 is in use on 0.0.0.0',
 			why: 'Another process uses it, perhaps a second agent or Serf.',
-			hints: ["ss -lunp 'sport = :7946', or LONGBOW_GOSSIP_PORT=7947"],
+			hints: ["ss -aunp 'sport = :7946', or LONGBOW_GOSSIP_PORT=7947"],
 			exitCode: 1,
 		});
 	});

@@ -1,12 +1,13 @@
 // Start-up, start-up errors and shutdown of the agent.
 
+import { execSync } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
-import { createServer } from 'node:net';
+import { type AddressInfo, connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { startAgentProcess } from '../support/agent-process.ts';
 import { BINARY, cli, isRunning } from '../support/cli.ts';
 import { freePort } from '../support/ports.ts';
@@ -67,12 +68,30 @@ describe('start-up errors', () => {
 				out: '',
 				err: `error: UDP ${port} is in use on 127.0.0.1
   Another process uses it, perhaps a second agent or Serf.
-  try: ss -lunp 'sport = :${port}', or LONGBOW_GOSSIP_PORT=${port + 1}, with a port for each peer: <host>:${port}
+  try: ss -aunp 'sport = :${port}', or LONGBOW_GOSSIP_PORT=${port + 1}, with a port for each peer: <host>:${port}
 `,
 			});
 		} finally {
 			socket.close();
 		}
+	});
+
+	it.each(['a server', 'an outgoing connection'])('a gossip port that %s has taken is named as TCP', async (holder) => {
+		let port = await freePort();
+		const server = createServer().listen(holder === 'a server' ? port : 0, '127.0.0.1');
+		onTestFinished(() => void server.close());
+		await once(server, 'listening');
+		if (holder !== 'a server') {
+			// Its port is left to the kernel: Node.js lets a server share a port that a client has bound itself.
+			const client = connect((server.address() as AddressInfo).port, '127.0.0.1');
+			onTestFinished(() => void client.destroy());
+			await once(client, 'connect');
+			port = client.localPort!;
+		}
+		const { code, err } = await cli(['agent'], { env: { ...LOOPBACK, LONGBOW_GOSSIP_PORT: String(port) } });
+		expect([code, err.split('\n')[0]]).toEqual([1, `error: TCP ${port} is in use on 127.0.0.1`]);
+		const command = /ss -\w+ '.*'/.exec(err)![0];
+		expect(execSync(command, { encoding: 'utf8' })).toContain(`pid=${process.pid},`);
 	});
 
 	it.each(['LONGBOW_META_ADDR', 'LONGBOW_METRICS_ADDR'])('%s in use exits with 1', async (variable) => {
@@ -84,7 +103,7 @@ describe('start-up errors', () => {
 			expect(result.code).toBe(1);
 			expect(result.err).toMatch(
 				new RegExp(
-					`^error: TCP ${port} is in use on 127.0.0.1\n.*\n {2}try: ss -ltnp .*${variable}=127.0.0.1:${port + 1}\n$`,
+					`^error: TCP ${port} is in use on 127.0.0.1\n.*\n {2}try: ss -atnp .*${variable}=127.0.0.1:${port + 1}\n$`,
 				),
 			);
 		} finally {
