@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { MAX_LOGGED_HOSTS } from '../../agent/daemon/readers.ts';
+import { MAX_CONNECTIONS as FLIGHT_CONNECTIONS } from '../../agent/flight/connections.ts';
 import { MAX_VIEWERS as FLIGHT_VIEWERS } from '../../agent/flight/flight-service.ts';
 import { SERVER_OPTIONS as FLIGHT_OPTIONS } from '../../agent/flight/grpc-server.ts';
 import { HANDLER_LIMITS } from '../../agent/handlers/queue.ts';
@@ -76,6 +77,7 @@ const LIMITS: Readonly<Record<string, number | undefined>> = {
 	'http.requestMs': SERVER_OPTIONS.requestTimeout,
 	'status.loggedHosts': MAX_LOGGED_HOSTS,
 	'flight.viewers': FLIGHT_VIEWERS,
+	'flight.connections': FLIGHT_CONNECTIONS,
 	'flight.requestBytes': FLIGHT_OPTIONS['grpc.max_receive_message_length'],
 	'flight.streams': FLIGHT_OPTIONS['grpc.max_concurrent_streams'],
 };
