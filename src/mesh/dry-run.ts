@@ -40,10 +40,13 @@ function readOnly(storage: StateStorage): StateStorage {
 	return {
 		path: storage.path,
 		processId: storage.processId,
+		directoryId: storage.directoryId,
 		isRunning: (processId) => storage.isRunning(processId),
 		read: () => storage.read(),
 		lock: async () => true,
-		unlock: () => undefined,
+		claim: async () => !(await storage.isClaimed()),
+		isClaimed: () => storage.isClaimed(),
+		unlock: (lastWrite) => lastWrite,
 		write: async () => undefined,
 		setAside: async () => storage.path,
 	};

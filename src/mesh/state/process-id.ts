@@ -1,6 +1,6 @@
-// Identifies a running process even when PIDs are reused.
+// Identifies a running process even when PIDs are reused, and the directory that it uses.
 
-import { readFileSync } from 'node:fs';
+import { readFileSync, statSync } from 'node:fs';
 
 /**
  * PID, start time and boot id of a process; undefined if it is not running, or on a system without `/proc`. A PID from
@@ -22,6 +22,16 @@ export function processId(pid: number): string | undefined {
 
 /** Field number in proc_pid_stat(5), counted from 1. */
 const START_TIME = 22;
+
+/** Device and inode, in which a copy differs from its original; undefined if the directory cannot be read. */
+export function directoryId(path: string): string | undefined {
+	try {
+		const { dev, ino } = statSync(path, { bigint: true });
+		return `${dev} ${ino}`;
+	} catch {
+		return undefined;
+	}
+}
 
 /** Whether the process with this id is running. */
 export function isRunning(id: string): boolean {

@@ -24,7 +24,7 @@ it('keeps a file with keys that could not be read at the start', async () => {
 
 	expect(await storage.open()).toBeUndefined();
 	await storage.write({ incarnation: 2, members: [] });
-	storage.close(Promise.resolve());
+	await storage.close(Promise.resolve());
 	expect(readFileSync(file.path, 'utf8')).toBe(stored);
 	expect(storage.problem).toContain('has keys that could not be read at the start');
 });
