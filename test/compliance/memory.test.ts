@@ -1,11 +1,15 @@
 // State persisted across restarts, with real sockets and files: members, keys and incarnation.
 
+import { execFileSync } from 'node:child_process';
 import { mkdir, mkdtemp, readdir, readFile, rm, stat, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { createMesh } from '../../src/mesh/index.ts';
-import { agree, at, start } from '../support/mesh.ts';
+import { afterAll, afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { createDnsDiscovery } from '../../src/discovery/index.ts';
+import { createMesh, dryRun } from '../../src/mesh/index.ts';
+import { agree, at, names, start } from '../support/mesh.ts';
+import { startNameServer } from '../support/name-server.ts';
+import { stateHolder } from '../support/state-holder.ts';
 import { until } from '../support/until.ts';
 
 const folders: string[] = [];
@@ -40,6 +44,25 @@ describe('a node with a state directory', () => {
 		expect(moved.address).not.toEqual(b.address);
 		await agree([again, moved], 'a b');
 		expect(again.self.incarnation).toBeGreaterThan(a.self.incarnation);
+	});
+
+	it('uses its stored members while its DNS record is gone, but not for another record', async () => {
+		const server = await startNameServer();
+		onTestFinished(() => server.close());
+		const peer = await start('peer');
+		const restart = (name: string, record: string) => {
+			const discovery = [createDnsDiscovery({ record, defaultPort: peer.address.port, servers: [server.address] })];
+			return start('node', { stateDir: stateDir(name), discovery });
+		};
+		server.zone.set('prod.test', [{ type: 'A', address: '127.0.0.1' }]);
+		const first = await restart('same', 'prod.test');
+		await agree([first, peer], 'node peer');
+		await first.leave();
+		server.zone.clear();
+		execFileSync('cp', ['-r', stateDir('same'), stateDir('moved')]);
+		const [same, moved] = await Promise.all([restart('same', 'prod.test'), restart('moved', 'stage.test')]);
+		await Promise.all([same.ready(), moved.ready()]);
+		expect([names(same), names(moved)]).toEqual(['node peer', 'node']);
 	});
 
 	it('keeps keys changed at run time until the configured keys change', async () => {
@@ -105,6 +128,37 @@ describe('a node with a state directory', () => {
 			code: 'MESH_STATE_IN_USE',
 			message: `process ${process.ppid} uses ${stateFile('a')}; stop it, or give each node its own directory`,
 		});
+	});
+
+	it('names the process that holds the lock, and so does a dry run', async () => {
+		const holder = stateHolder();
+		await holder.open(stateDir('a'));
+		const options = { bindHost: '127.0.0.1', port: 0, stateDir: stateDir('a') };
+		await expect(createMesh(options)).rejects.toThrow(`process ${holder.process.pid} uses ${stateFile('a')}`);
+		await rm(stateFile('a'));
+		await expect(dryRun(options)).rejects.toThrow(`another node uses ${stateFile('a')}`);
+	});
+
+	it('does not write a directory that another process has locked since its start', async () => {
+		const a = await start('a', { stateDir: stateDir('a'), keys: [key(1)] });
+		await until('the state is stored', () => stored('a').catch(() => undefined));
+		await rm(stateDir('a'), { recursive: true });
+		expect(await stateHolder().open(stateDir('a'))).toBe('started');
+		await rm(stateFile('a'));
+		await a.close();
+		expect(await readdir(stateDir('a'))).toEqual(['state.lock']);
+		expect(warnings()).toEqual([expect.stringContaining('another process writes to')]);
+	});
+
+	it.each([
+		['cp', 'cp -r original copy'],
+		['tar', 'mkdir copy && tar -cC original . | tar -xC copy'],
+	])('starts from a copy that %s has made of a running directory, and locks it', async (_, command) => {
+		await stateHolder().open(stateDir('original'));
+		execFileSync('sh', ['-ec', command], { cwd: folder, stdio: 'ignore' });
+		const copy = await start('copy', { stateDir: stateDir('copy'), keys: [key(1)] });
+		expect(copy.keyring!.keys).toHaveLength(2);
+		await expect(dryRun({ bindHost: '127.0.0.1', stateDir: stateDir('copy') })).rejects.toThrow('another node uses');
 	});
 
 	it('rejects a second node of this process, under any path, until the first one closes', async () => {

@@ -33,6 +33,11 @@ it('keeps the listed and removed keys, which version 1 may also contain', () => 
 	expect(decodeState(file)).toEqual(state);
 });
 
+it('keeps the directory and the origin, which version 1 may also contain', () => {
+	const state = { ...STATE, directory: '2049 77', origin: { name: 'a', seeds: ['10.0.0.1:7946'] } };
+	expect(decodeState(encodeState(state))).toEqual(state);
+});
+
 it('is rejected if truncated', () => {
 	for (let length = 0; length < FILE.trimEnd().length; length++) {
 		expect(() => decodeState(FILE.slice(0, length))).toThrow('it is damaged');
@@ -41,6 +46,7 @@ it('is rejected if truncated', () => {
 
 it.each([
 	['"incarnation":217468800', '"incarnation":0'],
+	['"label"', '"origin":{"name":"a"},"label"'],
 	['"port":7946', '"port":65536'],
 	['"host":"10.0.0.2"', '"host":"example.org"'],
 	['"name":"b"', `"name":"${'b'.repeat(256)}"`],
