@@ -36,8 +36,12 @@ it.each(['short', LONG_NAME])(
 
 it('works with each length of the path around the limit of a socket', async () => {
 	const parent = scratchDirectory();
-	for (let length = 70; length < 115; length++)
-		expect(await winnersOf(`${parent}/`.padEnd(length, 'x'))).toHaveLength(1);
+	for (let length = 70; length < 115; length++) {
+		const directory = `${parent}/`.padEnd(length, 'x');
+		const winners = await winnersOf(directory);
+		await winners[0]?.release();
+		expect([winners.length, readdirSync(directory)]).toEqual([1, []]);
+	}
 });
 
 it('stays with a paused process, however many others have tried', async () => {
