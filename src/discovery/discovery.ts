@@ -69,6 +69,11 @@ export function isResolving(provider: Discovery & { readonly isResolving?: boole
 	return provider.isResolving === true;
 }
 
+/** What a provider of the library looks up, such as its DNS record. */
+export function queryOf(provider: Discovery & { readonly peerQuery?: string }): string | undefined {
+	return provider.peerQuery;
+}
+
 /** The key of an optional method that loads the code a provider needs. It never rejects. */
 export const PRELOAD: unique symbol = Symbol('preload');
 
