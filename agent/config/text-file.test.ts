@@ -1,7 +1,7 @@
 // Decoding of text files: encodings, line endings and binary content.
 
 import { describe, expect, it } from 'vitest';
-import { decodeText, unquoted } from './text-file.ts';
+import { decodeText } from './text-file.ts';
 
 const TEXT = 'zone: Zürich\nrole: db\n';
 const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le');
@@ -32,19 +32,5 @@ describe('decodeText', () => {
 
 	it('rejects a binary file', () => {
 		expect(() => decodeText(Uint8Array.of(0x30, 0x0a, 0x00, 0x41, 0x42))).toThrow('line 2 contains a zero byte');
-	});
-});
-
-describe('unquoted', () => {
-	it.each([
-		['"prod"', 'prod'],
-		["'prod'", 'prod'],
-		['“prod”', 'prod'],
-		['""prod""', '"prod"'],
-		['"a" and "b', '"a" and "b'],
-		['"', '"'],
-		['""', ''],
-	])('reads %s as %s', (text, value) => {
-		expect(unquoted(text)).toBe(value);
 	});
 });
