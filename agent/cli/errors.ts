@@ -1,5 +1,6 @@
 // Errors of the CLI: what happened, why, and what to try next.
 
+import { withPlainUrls } from '../../src/redaction/index.ts';
 import { abbreviated, ConfigError } from '../config/index.ts';
 import type { Terminal } from './terminal.ts';
 
@@ -91,5 +92,5 @@ function explained(error: unknown): CliError {
 
 function stackOf(error: Error): string {
 	const cause = error.cause instanceof Error ? `\ncaused by ${stackOf(error.cause)}` : '';
-	return `${error.stack ?? error.message}${cause}`;
+	return `${withPlainUrls(error.stack ?? error.message)}${cause}`;
 }

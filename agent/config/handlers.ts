@@ -1,5 +1,6 @@
 // Event handlers as an option, written as for `serf agent -event-handler`.
 
+import { withPlainUrls } from '../../src/redaction/index.ts';
 import { parseJsonStrings } from './json.ts';
 import type { Kind, Parsed } from './kinds.ts';
 
@@ -34,7 +35,8 @@ export function eventHandlers(): Kind<readonly EventHandler[]> {
 			}
 			return { value: handlers };
 		},
-		format: (handlers) => handlers.map(({ events, command }) => `${events.join(',')}=${command}`).join('\n'),
+		format: (handlers) =>
+			handlers.map(({ events, command }) => `${events.join(',')}=${withPlainUrls(command)}`).join('\n'),
 	};
 }
 

@@ -1,5 +1,6 @@
 // Logs handler calls that fail, time out or are dropped: at most one line a minute per handler and result.
 
+import { withPlainUrls } from '../../src/redaction/index.ts';
 import type { EventHandler } from '../config/index.ts';
 import type { Log } from '../daemon/log.ts';
 import type { HandledEvent } from './event.ts';
@@ -32,7 +33,7 @@ export class HandlerLog {
 			level: 'warn',
 			event: 'handler',
 			component: 'handlers',
-			reason: `${handler.command} ${outcome.result} for ${name}: ${outcome.reason}${more}`,
+			reason: `${withPlainUrls(handler.command)} ${outcome.result} for ${name}: ${outcome.reason}${more}`,
 		});
 		results.set(outcome.result, { nextAt: now + LOG_INTERVAL_MS, suppressed: 0 });
 	}

@@ -3,6 +3,7 @@
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { Readable, Writable } from 'node:stream';
+import { withPlainUrls } from '../../src/redaction/index.ts';
 import { textEnd } from '../../src/swim/index.ts';
 
 export type Outcome =
@@ -83,7 +84,7 @@ function outputOf({ stdout }: Child): { readonly output: Buffer; readonly output
 
 function outputTail(output: Buffer): string {
 	const line = output.toString().trimEnd().split('\n').at(-1) ?? '';
-	return line === '' ? '' : `: ${textEnd(line, LOGGED_OUTPUT_MAX)}`;
+	return line === '' ? '' : `: ${textEnd(withPlainUrls(line), LOGGED_OUTPUT_MAX)}`;
 }
 
 /** Kills the shell and all other processes of its group. */

@@ -68,10 +68,13 @@ describe('a response', () => {
 describe('a redirect', () => {
 	it.each([301, 302, 303, 307, 308])('with status %i is followed on the same origin', async (status) => {
 		const url = await urlOf(({ url, headers }, response) => {
-			const location = { '/': 'a?b', '/a?b': `http://${headers.host}/down` }[url!];
+			const location = { '/': 'a?b', '/a?b': `http://${headers.host}/down;session=1?c` }[url!];
 			response.writeHead(location ? status : 503, location ? { location } : {}).end();
 		});
-		expect(await checked(url)).toEqual({ failure: 'http-503', detail: 'HTTP status 503 after a redirect to /down' });
+		expect(await checked(url)).toEqual({
+			failure: 'http-503',
+			detail: 'HTTP status 503 after a redirect to /down;***',
+		});
 	});
 
 	it.each(['/401', '/404', '/reset', '/', 'http://['])('to %s passes', async (location) => {

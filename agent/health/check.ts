@@ -3,6 +3,7 @@
 import { get as httpGet } from 'node:http';
 import { get as httpsGet } from 'node:https';
 import { connect } from 'node:net';
+import { withoutSecrets } from '../../src/redaction/index.ts';
 import { type Addresses, type Dialing, dialing, portOf } from '../../src/serve/flight/index.ts';
 import { VERSION } from '../../src/serve/process/index.ts';
 import { type CheckFailure, checkFailureText } from '../../src/status/index.ts';
@@ -59,8 +60,10 @@ async function followed(start: URL, first: Response, deadline: number, options: 
 		const timeoutMs = Math.max(1, deadline - performance.now());
 		const outcome = await attempt(url.origin + url.pathname + url.search, { ...options, timeoutMs });
 		if (!isResponse(outcome)) return outcome === 'inconclusive' ? outcome : 'passed';
-		if (outcome.status >= 500)
-			return failed(`http-${outcome.status}`, `HTTP status ${outcome.status} after a redirect to ${url.pathname}`);
+		if (outcome.status >= 500) {
+			const path = withoutSecrets(url.origin + url.pathname).replace(url.origin, '');
+			return failed(`http-${outcome.status}`, `HTTP status ${outcome.status} after a redirect to ${path}`);
+		}
 		response = outcome;
 	}
 	return 'passed';

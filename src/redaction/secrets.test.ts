@@ -18,11 +18,11 @@ it.each([
 	'ProductionAdminTokenFile',
 	'3f9a1c7e5b2d4f6a8c0e1b3d5f7a9c2e.pem',
 	'longbow-7d9f8b6c5d-x2k4p:79460',
-	'http://localhost:3000/@app/healthz?full=1',
+	'http://localhost:3000/@app/healthz',
 	'http://app:3000/@acme/mesh',
-	'http://app:8080/health?user=probe@example.com',
-	'http://localhost/health?keyspace=orders&bypassCache=true&passing=1',
-	'http://localhost/probe?target=http%3A%2F%2Fapp.internal&load=90%',
+	'http://[::1]:3000/caf%C3%A9/v1.2',
+	'longbow-?,db-??',
+	'zone=a;role=b',
 ])('shows %s', (value) => {
 	expect(withoutSecrets(value)).toBe(value);
 });
@@ -30,17 +30,24 @@ it.each([
 it.each([
 	['http://ops:a/b@c@host/mesh', 'http://***@host/mesh'],
 	['http://ops:12/ab@host/mesh', 'http://***@host/mesh'],
-	['http://host/?bypassToken=word&authorization=word', 'http://host/?bypassToken=***&authorization=***'],
-	['http://host/?bypass=word&sasSignature=word', 'http://host/?bypass=***&sasSignature=***'],
-	['http://host/?url=http://ops:word@db', 'http://***@db'],
-	['http://localhost/?target=postgres://ops:word@db', 'http://localhost/?target=***'],
-	['http://localhost/?target=postgres%3A%2F%2Fmonitoring%3Acorrecthorse%40db.internal', 'http://localhost/?target=***'],
-	['http://localhost/?target=postgres://db?password=word', 'http://localhost/?target=***'],
-	['http://localhost/?target=db%3Fpwd%3Dword&full=1', 'http://localhost/?target=***&full=1'],
-	['http://localhost/?target[]=ops:word@db&keys%5B%5D=word', 'http://localhost/?target[]=***&keys%5B%5D=***'],
+	['http://ops:a?b@host/mesh', 'http://***'],
+	['http://ops:word@host/?user=a@b', 'http://***'],
 	['https://token@host', 'https://***@host'],
 	['ops:word@host:3000', 'ops:***@host:3000'],
-	['http://host/?full=1&api_key=word', 'http://host/?full=1&api_key=***'],
+	['http://host/?full=1&pw=word', 'http://host/?***'],
+	['http://host?word', 'http://host?***'],
+	['http://host/a#word', 'http://host/a#***'],
+	['http://app:8080/health?user=probe@example.com', 'http://app:8080/health?***'],
+	['http://app:8080?token=ab?cd@ef', 'http://app:8080?***'],
+	['http://host/?url=http://ops:word@db', 'http://host/?***'],
+	['http://localhost/?token=eyJhbGciOiJIUzI1NiJ9.e30', 'http://localhost/?***'],
+	['http://localhost/health;password=word', 'http://localhost/health;***'],
+	['http://localhost/probe/postgres://word@db', 'http://localhost/probe/postgres:***'],
+	['http://localhost/probe/ops%3Aword%40db', 'http://localhost/probe/ops%3A***'],
+	['postgres:///orders?password=word', 'postgres:///orders?***'],
+	['localhost:3000/health;word', 'localhost:3000/health;***'],
+	['localhost/health?word', 'localhost/health?***'],
+	['health?pw=word', 'health?***'],
 ])('shows %s as %s', (value, shown) => {
 	expect(withoutSecrets(value)).toBe(shown);
 });
@@ -58,22 +65,9 @@ it.each([
 	expect(withoutSecretPath(text, path)).toBe(shown);
 });
 
-it('shows a short list of URLs with queries, and only the start of a long one', () => {
-	const list = (length: number) => Array.from({ length }, (_, i) => `http://n${i}:8080/health?full=1`).join();
-	expect(withoutSecrets(list(8))).toBe(list(8));
-	expect(withoutSecrets(list(9))).toBe('http://n0:8080/health?full=***');
-	expect(withoutSecrets(list(10_000))).toBe('http://n0:8080/health?full=***');
-});
-
-it('hides all of a token that has a question mark and an at sign', () => {
-	expect(withoutSecrets('http://app:8080/health?token=ab?cd@ef')).toBe('http://app:8080/health?token=***');
-});
-
-it('hides deeply nested queries, whether or not they are percent-encoded', () => {
-	let encoded = '1';
-	for (let depth = 0; depth < 20; depth++) encoded = `?to=${encodeURIComponent(encoded)}`;
-	expect(withoutSecrets(`http://app/${encoded}`)).toBe('http://app/?to=***');
-	expect(withoutSecrets(`http://app/${'?to=1'.repeat(200_000)}`)).toBe('http://app/?to=***');
+it('shows only the start of a list of URLs with queries', () => {
+	const list = Array.from({ length: 10_000 }, (_, i) => `http://n${i}:8080/health?full=1`).join();
+	expect(withoutSecrets(list)).toBe('http://n0:8080/health?***');
 });
 
 it('does not look for the parts of a path in its own placeholder', () => {

@@ -13,6 +13,7 @@ import { runCli } from '../../agent/cli/program.ts';
 import { OPTIONS, readConfig } from '../../agent/config/index.ts';
 import { validate } from '../../agent/daemon/validate.ts';
 import { createKubernetesDiscovery } from '../../src/discovery/index.ts';
+import { createMesh } from '../../src/mesh/index.ts';
 import { startAgentProcess } from '../support/agent-process.ts';
 import { capturedStreams } from '../support/captured-terminal.ts';
 import { freePort } from '../support/ports.ts';
@@ -45,6 +46,8 @@ const SECRETS = Object.entries({
 	'a URL with an unescaped password': `http://ops:a/$X${MARK}@${CLOSED}/mesh`,
 	'a URL without a scheme': `ops:${MARK}@${CLOSED}/mesh`,
 	'a URL with a token': `http://${CLOSED}/healthz?token=${MARK}`,
+	'a URL with any query': `http://${CLOSED}/healthz?${MARK}`,
+	'a URL with a parameter in its path': `http://${CLOSED}/healthz;pw=${MARK}`,
 });
 const SETTINGS = Object.entries(OPTIONS).filter(([, { kind, secret }]) => secret || kind.isPath || kind.name === 'url');
 
@@ -103,6 +106,18 @@ describe.each(SECRETS)('%s is not repeated', (_, secret) => {
 		expect(await output(['keys', 'install', '--key-file', secret])).not.toContain(MARK);
 		expect(await output(['keys', 'install', secret])).not.toContain(MARK);
 	});
+});
+
+it.each([`http://ops:${MARK}@${CLOSED}/a`, `http://${CLOSED}/a?b=${MARK}`])('no error repeats %s', async (url) => {
+	const commands = ['$', 'replay $', 'sim --scenario $', 'completion $', 'tags $', 'doctor --only $', 'join $'];
+	for (const command of commands)
+		expect(await output(command.split(' ').map((word) => (word === '$' ? url : word)))).not.toContain(MARK);
+	expect(await agentOutput({ LONGBOW_EVENT_HANDLERS: `*=curl '${url}'` })).not.toContain(MARK);
+	for (const options of [url, { seeds: [new URL(url)] }, { bindHost: url }, { grpcAddr: url }, { port: url }]) {
+		const failure = await createMesh(options as never).then((mesh) => mesh.close(), inspect);
+		expect(failure).toContain(CLOSED);
+		expect(failure).not.toContain(MARK);
+	}
 });
 
 it.each([`!${KEY}`, `!!${KEY}`, `{${KEY}, ${KEY}}`])(
@@ -172,6 +187,7 @@ it('a running agent has no secret in its log, its journal or its HTTP answers', 
 		LONGBOW_ADMIN_TOKEN_FILE: file('token', TOKEN),
 		LONGBOW_HEALTH_CHECK_HTTP: `http://${CLOSED}/healthz?token=${MARK}`,
 		LONGBOW_HEALTH_CHECK_FAILURE_THRESHOLD: '1',
+		LONGBOW_EVENT_HANDLERS: `*=echo 'http://${CLOSED}/hook?${MARK}'; false`,
 		LONGBOW_JOURNAL: join(directory, 'journal'),
 		LONGBOW_GOSSIP_DISCOVERY_PROVIDER: 'k8s',
 		KUBECONFIG: file('kubeconfig', `token: ${TOKEN}\ntoken: ${TOKEN}`),
@@ -180,7 +196,7 @@ it('a running agent has no secret in its log, its journal or its HTTP answers', 
 	onTestFinished(() => agent.end());
 	writeFileSync(config, `metaTlsCa: ${KEY}`);
 	agent.child.kill('SIGHUP');
-	for (const text of ['the health check of', 'not valid YAML', 'keeping the current configuration'])
+	for (const text of ['the health check of', 'exit code 1', 'not valid YAML', 'keeping the current configuration'])
 		await until(`it logs "${text}"`, () => agent.log.join().includes(text));
 	const api = ['status', 'members', 'discovery', 'health', 'events', 'doctor?only=config,discovery,k8s,label,health'];
 	const paths = ['readyz', 'healthz', 'metrics', ...api.map((path) => `api/v1/${path}`)];

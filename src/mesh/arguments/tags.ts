@@ -2,6 +2,7 @@
 
 import { isMap, isPromise, isSet } from 'node:util/types';
 import { isLoopback, isWildcard } from '../../net/index.ts';
+import { withPlainUrls } from '../../redaction/index.ts';
 import { MAX_WEIGHT } from '../../ring/index.ts';
 import { printable } from '../../status/index.ts';
 import { excerpt, formatAddress, GRPC_TAG, META_TAG, quote, RESERVED_TAGS, WEIGHT_TAG } from '../../swim/index.ts';
@@ -85,7 +86,7 @@ export function parseServiceAddress(option: string, value: string): { host: stri
 	const parts = typeof value === 'string' ? /^(?:\[([^\]]*:[^\]]*)\]|([^:[\]\s]*)):(\d{1,5})$/.exec(value) : null;
 	const port = Number(parts?.[3]);
 	if (parts === null || port < 1 || port > 65_535) {
-		throw new RangeError(`${option}: ${quote(value)} is not host:port with a port from 1 to 65535`);
+		throw new RangeError(`${option}: ${withPlainUrls(quote(value))} is not host:port with a port from 1 to 65535`);
 	}
 	return { host: parts[1] ?? (parts[2] as string), port };
 }

@@ -34,6 +34,7 @@ it.each([
 	[{ errors: undefined }, {}],
 	[{ problem: null }, {}],
 	[{ problem: { text: 'no answer' } }, { problem: { code: 'failed', text: 'no answer' } }],
+	[{ problem: { text: 'http://consul/?token=a' } }, { problem: { code: 'failed', text: 'http://consul/?***' } }],
 	[{ addresses: undefined }, { addresses: [] }],
 	[{ addresses: ['10.0.0.9:7946'] }, {}],
 	[{ addresses: [PEER, null] }, {}],
