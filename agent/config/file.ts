@@ -2,7 +2,7 @@
 
 import { optionOf } from './aliases.ts';
 import { ConfigError, quotedValue } from './config-error.ts';
-import { parseEnvFile, strayLine } from './env-file.ts';
+import { parseEnvFile, type Variable } from './env-file.ts';
 import type { Given } from './kinds.ts';
 import { OPTION_NAMES, OPTIONS } from './options.ts';
 import { type Ignored, misplacedProtection } from './protections.ts';
@@ -51,18 +51,20 @@ export async function readConfigFile(path: string): Promise<ConfigFile> {
 		yaml ??= await import('./yaml.ts');
 		const text = await readTextFile(path);
 		if (text.trim() === '') return { path, values: undefined };
-		const variables = parseEnvFile(text);
-		if (variables) return ofVariables(path, variables);
+		const env = parseEnvFile(text);
+		if ('variables' in env) return ofVariables(path, env.variables);
+		if ('problem' in env) throw new ConfigError([`--config ${quotedValue(path)}: ${env.problem}`]);
 		const { values, lines } = yaml.parseYaml(text, isRead);
-		return { path, values, lines: typeof values === 'string' ? new Map([['', strayLine(text)]]) : lines };
+		return { path, values, lines: typeof values === 'string' ? new Map([['', env.strayLine]]) : lines };
 	} catch (error) {
+		if (error instanceof ConfigError) throw error;
 		const reason = error instanceof Error ? error.message.split('\n', 1)[0] : String(error);
 		const problem = `--config ${quotedValue(path)}: cannot be read as YAML or JSON (${reason})`;
 		throw new ConfigError([problem], { cause: error });
 	}
 }
 
-function ofVariables(path: string, variables: NonNullable<ReturnType<typeof parseEnvFile>>): ConfigFile {
+function ofVariables(path: string, variables: ReadonlyMap<string, Variable>): ConfigFile {
 	const names = new Map(OPTION_NAMES.map((name) => [OPTIONS[name].env, name]));
 	const entries = [...variables].map(([name, { value, line }]) => ({ name: names.get(name) ?? name, value, line }));
 	return {

@@ -91,7 +91,7 @@ it.each<[Input, string]>([
 	['gossip:\n  adminTokenFile: t', 'did you mean adminTokenFile?'],
 	['tls: {cert: c, key: k}', 'did you mean metaTlsCert?'],
 	['Environment=LONGBOW_GOSSIP_KEYS_FILE=k', 'without encryption'],
-	['LONGBOW_GOSSIP_LABEL=a LONGBOW_GOSSIP_KEYS_FILE=k', 'without encryption'],
+	['LONGBOW_GOSSIP_LABEL=a LONGBOW_GOSSIP_KEYS_FILE=k', 'write one variable per line'],
 	[{ LONGBOW_KEYS_FILE: 'k' }, 'did you mean LONGBOW_GOSSIP_KEYS_FILE?'],
 	[{ LONGBOW_GOSIP_KEYS_FILE: 'k' }, 'did you mean LONGBOW_GOSSIP_KEYS_FILE?'],
 	[{ longbow_gossip_keys: KEY }, 'did you mean LONGBOW_GOSSIP_KEYS?'],
