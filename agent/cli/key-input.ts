@@ -1,6 +1,6 @@
 // Reads the key argument of `keys`: a new key from a file or stdin, or the id of an installed one. Never a key on the command line.
 
-import { decodeText, KEYS_FILE_BYTES_MAX, parseKeysFile, quotedValue, readTextFile } from '../config/index.ts';
+import { KEYS_FILE_BYTES_MAX, parseKeysFile, quotedValue, readText, readTextFile } from '../config/index.ts';
 import type { Invocation } from './command.ts';
 import { CliError, usageError } from './errors.ts';
 
@@ -14,7 +14,8 @@ export async function keyArgument(invocation: Invocation, verb: string): Promise
 		throw usageError('the key is given twice', `longbow-mesh keys ${verb} --key-file <path>`);
 	}
 	if (text !== undefined) return idOf(text, verb);
-	if (typeof keyFile === 'string') return materialOf(await fileText(keyFile), `--key-file ${JSON.stringify(keyFile)}`);
+	if (typeof keyFile === 'string')
+		return materialOf(readTextFile(keyFile, KEYS_FILE_BYTES_MAX), `--key-file ${quotedValue(keyFile)}`);
 	if (process.stdin.isTTY) {
 		throw usageError(
 			`${verb} needs a key from a file or stdin${verb === 'install' ? '' : ', or the first 4 digits of an installed one'}`,
@@ -23,7 +24,7 @@ export async function keyArgument(invocation: Invocation, verb: string): Promise
 				: `longbow-mesh keys list, then longbow-mesh keys ${verb} <4 digits>`,
 		);
 	}
-	return materialOf(await stdinText(), 'stdin');
+	return materialOf(readText(process.stdin, KEYS_FILE_BYTES_MAX), 'stdin');
 }
 
 function idOf(text: string, verb: string): string {
@@ -38,7 +39,10 @@ function idOf(text: string, verb: string): string {
 	return id.toLowerCase();
 }
 
-function materialOf(text: string, where: string): string {
+async function materialOf(reading: Promise<string>, where: string): Promise<string> {
+	const text = await reading.catch((cause: Error) => {
+		throw new CliError(`${where} cannot be read`, { code: 'KEY', cause, why: cause.message, exitCode: 2 });
+	});
 	const parsed = parseKeysFile(text);
 	if ('problem' in parsed) throw new CliError(`${where} ${parsed.problem}`, { code: 'KEY', exitCode: 2 });
 	const [key, ...more] = parsed.keys as [Uint8Array, ...Uint8Array[]];
@@ -47,25 +51,4 @@ function materialOf(text: string, where: string): string {
 		code: 'KEY',
 		exitCode: 2,
 	});
-}
-
-async function fileText(path: string): Promise<string> {
-	try {
-		return await readTextFile(path);
-	} catch (cause) {
-		const why = cause instanceof Error ? cause.message : String(cause);
-		throw new CliError(`--key-file ${quotedValue(path)} cannot be read`, { code: 'KEY', cause, why, exitCode: 2 });
-	}
-}
-
-async function stdinText(): Promise<string> {
-	const chunks: Buffer[] = [];
-	let length = 0;
-	for await (const chunk of process.stdin as AsyncIterable<Buffer>) {
-		chunks.push(chunk);
-		length += chunk.length;
-		if (length > KEYS_FILE_BYTES_MAX)
-			throw usageError('the input on stdin is too long for a key', 'longbow-mesh keygen');
-	}
-	return decodeText(Buffer.concat(chunks));
 }

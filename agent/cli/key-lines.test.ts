@@ -20,7 +20,6 @@ it.each([
 	['lines that end with a carriage return', Buffer.from(TEXT.replaceAll('\n', ''))],
 	['UTF-16LE', Buffer.from(`\uFEFF${TEXT}`, 'utf16le')],
 	['UTF-16BE', Buffer.from(`\uFEFF${TEXT}`, 'utf16le').swap16()],
-	['UTF-16 without a byte-order mark', Buffer.from(TEXT, 'utf16le')],
 ])('reads %s in chunks of any size', async (_, bytes) => {
 	for (const size of [1, 3, bytes.length]) expect(await read(bytes, size)).toEqual(KEYS);
 });
@@ -35,6 +34,7 @@ it.each([
 	['UTF-8 that ends inside a character', Buffer.from('user:1\nmü').subarray(0, -1)],
 	['UTF-16 that ends inside a character', Buffer.from('\uFEFFuser:1\nlast', 'utf16le').subarray(0, -1)],
 	['a single byte that begins a longer character', Buffer.from('ü').subarray(0, 1)],
+	['UTF-16 without a byte-order mark', Buffer.from(TEXT, 'utf16le')],
 	['UTF-32', Buffer.from([0xff, 0xfe, 0, 0, 0x61, 0, 0, 0])],
 ])('rejects %s', async (_, bytes) => {
 	await expect(read(bytes)).rejects.toMatchObject({

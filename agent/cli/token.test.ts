@@ -12,7 +12,7 @@ afterAll(() => rmSync(directory, { recursive: true }));
 const base64 = (bytes: number) => Buffer.alloc(bytes, 'token').toString('base64');
 const hex = (bytes: number) => Buffer.alloc(bytes, 'token').toString('hex');
 
-function read(text: string) {
+function read(text: string | Buffer) {
 	const path = join(directory, 'token');
 	writeFileSync(path, text);
 	return readTokenFile('FILE', path);
@@ -41,4 +41,11 @@ it.each([
 	const { token, warning } = await read(`${lines.join('\n')}\n`);
 	expect(token).toBe(lines.join(''));
 	expect(warning).toContain(`has ${lines.length} lines, which are joined into one token`);
+});
+
+it.each([
+	['an invalid byte', Buffer.from('caf\u00E9\n', 'latin1'), 'line 1 is not UTF-8'],
+	['a code fence', `\`\`\`\n${hex(32)}\n\`\`\`\n`, 'code fence'],
+])('rejects %s, which would change the token', async (_, content, why) => {
+	await expect(read(content)).rejects.toMatchObject({ exitCode: 2, why: expect.stringContaining(why) });
 });

@@ -8,7 +8,7 @@ import { OPTION_NAMES, OPTIONS } from './options.ts';
 import { type Ignored, misplacedProtection } from './protections.ts';
 import { serfSettingAdvice } from './serf-settings.ts';
 import { SECTIONS } from './suggestions.ts';
-import { readTextFile } from './text-file.ts';
+import { DAMAGE, NOT_TEXT, readTextFile } from './text-file.ts';
 import type { OptionName } from './types.ts';
 import { type FileContext, swallowedEntries, unknownEntry } from './unknown-names.ts';
 
@@ -101,6 +101,9 @@ export function fileValues(file: ConfigFile): { values: Map<OptionName, FileValu
 	}
 	const ignored = entries.flatMap(([name, value]) => {
 		const option = optionOf(name);
+		// The variables of other programs can have any encoding.
+		if ((option || !file.hasVariables) && JSON.stringify([name, value]).includes(DAMAGE))
+			throw new ConfigError([`${context.placeOf(name)}: ${option ?? 'the entry'} ${NOT_TEXT}`]);
 		if (option === undefined) return unknownEntry(name, value, context);
 		const given = givenOf(value, `${context.placeOf(name)}: ${name}`);
 		// If an alternative name is set too, the option's own name wins.

@@ -8,7 +8,7 @@ interface Removable {
 	readonly pattern: RegExp;
 }
 
-const COMMENT: Removable = { first: '/', pattern: /(?<![^\s,{}[\]"])(?:\/\/[^\n]*|\/\*[\s\S]*?(?:\*\/|$))/ };
+const COMMENT: Removable = { first: '/', pattern: /(?<![^\s,{}[\]"])(?:\/\/[^\r\n]*|\/\*[\s\S]*?(?:\*\/|$))/ };
 const LAST_COMMA: Removable = { first: ',', pattern: /,(?=\s*[}\]])/ };
 
 /** Above the largest valid scenarios. */
@@ -46,7 +46,8 @@ function without({ first, pattern }: Removable, text: string): string {
 		if (text[at] !== first) continue;
 		sticky.lastIndex = at;
 		if (!sticky.test(text)) continue;
-		result += text.slice(end, at) + text.slice(at, sticky.lastIndex).replace(/[^\n]/g, ' ');
+		result +=
+			text.slice(end, at) + text.slice(at, sticky.lastIndex).replace(/[^\n]+/g, ({ length }) => ' '.repeat(length));
 		end = sticky.lastIndex;
 	}
 	return result + text.slice(end);

@@ -80,8 +80,8 @@ describe('a file', () => {
 		['JSON with comments and a last comma', JSONC],
 		['variables', '# docker --env-file\nLONGBOW_GOSSIP_PORT=7000\nexport LONGBOW_GOSSIP_LABEL="http://x" # ours\n'],
 		[
-			'a copied Markdown block with no-break spaces',
-			'```yaml\ngossip:\n\u00A0\u00A0port:\u00A07000\n\u00A0\u00A0label: http://x\n```\n',
+			'a copy from a web page, with no-break spaces',
+			'gossip:\n\u00A0\u00A0port:\u00A07000\n\u00A0\u00A0label: http://x\n',
 		],
 		['dotted names', 'gossip.port: 7000\ngossip.label: http://x\n'],
 	])('may be %s', async (_, text) => {

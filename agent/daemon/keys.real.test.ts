@@ -58,7 +58,11 @@ describe('keys at startup', () => {
 	it.each([
 		['a missing file', undefined, 'cannot be read (ENOENT)'],
 		['nonsense', 'c2VjcmV0', 'entry 1 is not a base64 key of 16, 24 or 32 bytes'],
-		['too much', `# ${'x'.repeat(70_000)}`, 'is longer than 65536 bytes'],
+		[
+			'too much',
+			`# ${'x'.repeat(70_000)}`,
+			'cannot be read: the file is larger than the limit of 64 KiB; check the path',
+		],
 	])('%s is a usage error that does not quote the content', async (_, content, problem) => {
 		if (content !== undefined) await writeFile(path, content);
 		const failure = await initialKeys(gossip({ LONGBOW_GOSSIP_KEYS_FILE: path })).catch((error: unknown) => error);

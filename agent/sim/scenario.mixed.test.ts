@@ -18,6 +18,13 @@ function read(content: unknown): Scenario {
 }
 
 describe('a scenario', () => {
+	it.each(['\r\n', '\r'])('can have an invalid byte only in a comment, with the line end %j', (end) => {
+		writeFileSync(path, `{ // café${end}"seed": 7 }`, 'latin1');
+		expect(readScenario(path).seed).toBe(7);
+		writeFileSync(path, `{${end}"seed": "café" }`, 'latin1');
+		expect(() => readScenario(path)).toThrow('is not UTF-8');
+	});
+
 	it('is rejected if it is too deeply nested or too large', () => {
 		expect(() => read(`{"seed":${'['.repeat(50_000)}${']'.repeat(50_000)}}`)).toThrow('limit of 32 levels');
 		// Windows has no equivalent of /dev/zero.

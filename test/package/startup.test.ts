@@ -50,10 +50,10 @@ async function loadedIn(run: (env: NodeJS.ProcessEnv) => Promise<unknown>): Prom
 }
 
 describe.each(['version', 'members', 'info', 'ring user:4711', 'why a'])('%s', (line) => {
-	it('loads few files, and no third-party package except commander', async () => {
+	it('loads few files, and no third-party package except commander and the reader of byte-order marks', async () => {
 		const { files, origins } = await loadedBy(`${line} --addr 127.0.0.1:${await freePort()}`);
 		expect(files).toContain(basename(BINARY));
-		expect([...origins].filter((origin) => !origin.startsWith('src/'))).toEqual(['commander']);
+		expect([...origins].filter((origin) => !origin.startsWith('src/')).sort()).toEqual(['@exodus/bytes', 'commander']);
 		for (const heavy of [
 			'src/mesh',
 			'src/net',
