@@ -21,8 +21,8 @@ export function literalSyntax(given: Given, kind: Kind<unknown>, isVariable: boo
 		return `${shown} is not expanded; write the value itself, or set it from a shell`;
 	}
 	if (kind.isPath && text.startsWith('~')) return '~ is read as the name of a directory; write an absolute path';
-	// systemd and `docker --env-file` pass on a comment that follows a value.
-	if (isVariable && /^#\s|\s#/.test(text))
+	// systemd and `docker --env-file` pass on a comment that follows a value, and so does a block of YAML.
+	if ((isVariable || text.includes('\n')) && /^#\s|\s#/.test(text))
 		return 'the text after # is part of the value; put comments on their own line';
 	return undefined;
 }
