@@ -74,6 +74,7 @@ it.each([
 it.each([
 	...['export L=a LONGBOW_LOG=text', 'L=a LONGBOW_LOG=text', 'L=a B=1', 'L=a;B=1', 'L=a; export L', 'L=a && true'],
 	...['export L=two words', 'export L={"a":1};', 'L=my\\ label', 'L=pro\\\nd', 'L=a\\', 'L="prod', "L=$'a'", 'L=`id`'],
+	...['L=$(hostname)\nset -a', 'L="a" ; ours', 'L=a; echo b\nset -a', 'H=./a.sh LONGBOW_LOG=text'],
 	...['export L=""a""', 'export L=$NAME', 'export L="a`id`"', 'export H=*=echo a', 'H=*=echo \\\n a'],
 ])('rejects %j by its name', (text) => {
 	expect(parse(`A=1\n${text}`)).toEqual({ problem: expect.stringMatching(/^LONGBOW_\w+ in line 2 .*; write /) });
