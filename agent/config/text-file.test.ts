@@ -29,6 +29,11 @@ it.each([
 	expect(await read(bytes)).toBe(TEXT);
 });
 
+it('reads to the end of an input that arrives byte by byte', async () => {
+	const parts = Array.from(utf16(`\uFEFF${TEXT}`), (byte) => Buffer.of(byte));
+	expect(await readText(Readable.from(parts), 1_024)).toBe(TEXT);
+});
+
 it('reads 400,000 lines, and no more', async () => {
 	const text = `${'\r\n'.repeat(399_999)}a`;
 	expect(await read(Buffer.from(text))).toHaveLength(400_000);

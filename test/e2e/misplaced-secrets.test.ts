@@ -113,7 +113,7 @@ it.each([`http://ops:${MARK}@${CLOSED}/a`, `http://${CLOSED}/a?b=${MARK}`])('no 
 	for (const command of commands)
 		expect(await output(command.split(' ').map((word) => (word === '$' ? url : word)))).not.toContain(MARK);
 	expect(await agentOutput({ LONGBOW_EVENT_HANDLERS: `*=curl '${url}'` })).not.toContain(MARK);
-	for (const options of [url, { seeds: [new URL(url)] }, { bindHost: url }, { grpcAddr: url }, { port: url }]) {
+	for (const options of [url, { seeds: [new URL(url)] }, { bindHost: url }, { grpcAddress: url }, { port: url }]) {
 		const failure = await createMesh(options as never).then((mesh) => mesh.close(), inspect);
 		expect(failure).toContain(CLOSED);
 		expect(failure).not.toContain(MARK);
