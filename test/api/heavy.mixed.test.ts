@@ -27,7 +27,13 @@ testMutants({ file: 'heavy-seed.ts', run: runHeavySeed, seeds: 10, step: Object.
 		20,
 		['[Kind.job]: { ...INTERNAL, isControl: true },', '[Kind.job]: INTERNAL,'],
 	],
-	['a request is withdrawn when its caller gives up', 'expired-request-is-not-run', 2, ['message.cancel();', ';']],
+	[
+		'an expired request is withdrawn or refused',
+		'expired-request-is-not-run',
+		2,
+		['message.cancel();', ';'],
+		['timing && overload.refuses(timing, calls.count)', 'false'],
+	],
 	[
 		'messages wait only briefly while they delay another topic',
 		'topics-are-isolated',

@@ -43,6 +43,7 @@ it('sends a query again to members that have not acknowledged it', async () => {
 		bytes: EMPTY,
 		waitsFor: new Set(['b', 'c']),
 		isForAll: true,
+		calledAt: 0,
 		timeoutMs: 10_000,
 		onReply,
 	});

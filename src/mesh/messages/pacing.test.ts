@@ -1,0 +1,44 @@
+// How many calls pacing starts in each turn of a process that is busy with them, or with other work.
+
+import { nextTick } from 'node:process';
+import { expect, it } from 'vitest';
+import type { Scope } from '../runtime/scope.ts';
+import { ComputeTime, Pacing } from './pacing.ts';
+
+/**
+ * In each turn, up to 60 calls start, and then finish one by one. Each computes for `computeMs`, and `otherMs` of other
+ * work is spread between them. Resolves to the mean number of calls in the last turns.
+ */
+async function callsPerTurn(computeMs: number, otherMs: number): Promise<number> {
+	let now = 1;
+	const callbacks: (() => void)[] = [];
+	const later = (callback: () => void): unknown => callbacks.push(callback);
+	const scope = {
+		timeout: (_: number, callback: () => void) => later(callback),
+		runtime: { clock: { now: () => now }, afterIo: later },
+	};
+	const pacing = new Pacing(scope as unknown as Scope, () => undefined);
+	const time = new ComputeTime();
+	const counts: number[] = [];
+	while (counts.length < 40) {
+		const timing = { timeoutMs: 5_000, calledAt: now, startedAt: now, followsWithdrawal: false };
+		let count = 0;
+		while (count < 60 && !pacing.isHolding) pacing.noteStart(time, timing, count++);
+		await Promise.resolve().then(() => new Promise((resolve) => nextTick(resolve)));
+		for (let call = 0; call < count; call++) {
+			now += computeMs + otherMs / count;
+			pacing.noteEnd(time, timing, now);
+		}
+		for (const callback of callbacks.splice(0)) callback();
+		counts.push(count);
+	}
+	return counts.slice(-10).reduce((sum, count) => sum + count) / 10;
+}
+
+it('starts about 200 ms of computing in a turn', async () => {
+	expect(await callsPerTurn(20, 0)).toBeLessThan(16);
+});
+
+it('keeps starting cheap calls in a process whose turns are long because of other work', async () => {
+	expect(await callsPerTurn(0, 500)).toBeGreaterThan(40);
+});
