@@ -1,4 +1,4 @@
-// Lasting timeouts reach the log, the status, the doctor and the headline; failures, bursts and long polls do not.
+// Lasting refusals and timeouts reach the log, the status, the doctor and the headline; failures, bursts and long polls do not.
 
 import { describe, expect, it } from 'vitest';
 import { MeshError } from '../../src/mesh/api/errors.ts';
@@ -9,7 +9,7 @@ import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import { doctor, headline } from '../support/conditions.ts';
 import { casesOfSuite, slowIt } from '../support/slow.ts';
 
-const ADVICE = 'the handler is overloaded, limit its calls; see docs/troubleshooting.md#requests-time-out';
+const ADVICE = 'the handler faster, or add members; see docs/troubleshooting.md#a-member-is-overloaded';
 
 interface Scene {
 	readonly cluster: TestCluster;
@@ -72,14 +72,17 @@ function abortedAfter(cluster: TestCluster, ms: number, name: 'TimeoutError' | '
 it('names an overloaded owner and its topic once in the log, and in the doctor and the headline while it lasts', () =>
 	withScene(async ({ cluster, caller, warnings, repeat }) => {
 		await repeat(40, 30, (count) => caller.requestByKey(`${count}`, 'price', 'queue'));
-		expect(warnings).toEqual([`most requests to owner for "price" time out, although it is alive; if ${ADVICE}`]);
+		expect(warnings).toEqual([`owner is overloaded, and refuses requests for "price"; make ${ADVICE}`]);
+		const { refused } = caller.status.messages!.timeouts![0]!;
+		expect(refused).toBe(cluster.node('owner').status.messages?.refused);
+		const cause = `handler of price on owner has refused ${refused} requests`;
 		expect(headline(caller)).toBe(
-			`All 3 are alive, but requests to owner time out. Most requests for price get no reply from owner in time (last at TIME). If ${ADVICE}.`,
+			`All 3 are alive, but owner is overloaded. The ${cause} (last at TIME). Make ${ADVICE}.`,
 		);
 		expect(await doctor(caller, 'messages')).toMatchObject({
 			result: 'warn',
-			text: expect.stringContaining('most requests for price get no reply from owner in time'),
-			try: [`if ${ADVICE}`],
+			text: expect.stringContaining(cause),
+			try: [`make ${ADVICE}`],
 		});
 		await cluster.sleep(25_000);
 		expect(caller.status.messages).not.toHaveProperty('timeouts');
@@ -93,7 +96,9 @@ it('begins a report 15 s after the first timeout, and keeps it through a short b
 		await repeat(5, 15.8, () => ask('hang', 1_000));
 		expect(warnings).toEqual([]);
 		await repeat(5, 0.4, () => ask('hang', 1_000));
-		expect(warnings).toHaveLength(1);
+		expect(warnings).toEqual([
+			'most requests to owner for "price" time out, although it is alive; check what the handler waits for; see docs/troubleshooting.md#requests-time-out',
+		]);
 		const [first] = caller.status.messages!.timeouts!;
 		expect(first!.at - first!.since).toBeCloseTo(15_000, -2);
 		for (let breaks = 0; breaks < 2; breaks++) {

@@ -173,6 +173,13 @@ export const TRAFFIC_METRICS: readonly Metric[] = [
 		read: ({ status: { messages, wallMs } }) => one(messages?.lastLoss ? wallMs(messages.lastLoss.at) / 1_000 : 0),
 	},
 	{
+		name: 'gossip_requests_refused_total',
+		type: 'counter',
+		help: 'Requests that this node has refused with MESH_BUSY, because their handler was overloaded or full.',
+		labels: [],
+		read: ({ status }) => one(status.messages?.refused ?? 0),
+	},
+	{
 		name: 'gossip_stalled_topics',
 		type: 'gauge',
 		help: 'Topics whose messages this node drops, because their subscribers or handlers do not finish.',
