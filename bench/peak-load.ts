@@ -1,7 +1,7 @@
 // Measures false deaths and failed requests of a very busy member, with a group of UDP sockets and with one.
 //   npm run bench -- peak-load [turns|http|scale-up] [--seconds 30] [--only <regular expression>] [--json]
-// `owner` measures instead the timely replies and the recovery of an overloaded owner, without and with a limit.
-//   npm run bench -- peak-load owner [--seconds 20] [--only <regular expression>] [--json]
+// `owner` measures instead the timely replies and the recovery of an overloaded owner, and needs PostgreSQL.
+//   npm run bench -- peak-load owner [--seconds 30] [--only <regular expression>] [--json]
 // It runs real processes, and needs Linux and Node.js 22.12 or later. `--only` selects rows by their first columns.
 
 import { parseArgs } from 'node:util';
@@ -15,13 +15,13 @@ const { values, positionals } = parseArgs({
 	allowPositionals: true,
 	options: {
 		json: { type: 'boolean', default: false },
-		seconds: { type: 'string' },
+		seconds: { type: 'string', default: '30' },
 		only: { type: 'string', default: '' },
 	},
 });
 
 const IS_OWNER = positionals.join() === 'owner';
-const SECONDS = Number(values.seconds ?? (IS_OWNER ? 20 : 30));
+const SECONDS = Number(values.seconds);
 
 type Case = Omit<Cell, 'udpSockets' | 'seconds'>;
 

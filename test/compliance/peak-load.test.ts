@@ -1,8 +1,9 @@
 // The cells of the peak-load benchmark in which a member with one socket is declared dead or fails requests, and
-// those in which an overloaded owner needs its limit.
+// those in which an owner is overloaded.
 
-import { beforeAll, describe, expect, it } from 'vitest';
-import { type Cell, runCell } from '../support/peak-load/cell.ts';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { hasPostgres, startPostgres } from '../manual/postgres.ts';
+import { type Cell, type OwnerCell, runCell } from '../support/peak-load/cell.ts';
 import { runOwnerCell } from '../support/peak-load/owner.ts';
 import { buildRecipe } from '../support/recipes.ts';
 import { HAS_GROUPS } from '../support/udp-groups.ts';
@@ -29,18 +30,21 @@ describe.runIf(HAS_GROUPS)('with a group of sockets, no member is declared dead 
 	});
 });
 
-it('an owner with the recipe for overload keeps replying in time at four times its capacity, and recovers', async () => {
+it('an owner keeps replying in time at four times its capacity, refuses the rest, and recovers', async () => {
 	const script = await buildRecipe('test/support/peak-load/program.ts');
-	const cells = (['blocks', 'waits'] as const).map((work) => ({
-		work,
-		hasLimit: true,
-		load: 4,
-		callers: 3,
-		seconds: 8,
-	}));
-	for (const { timelyShare, recoveryMs } of await Promise.all(cells.map((cell) => runOwnerCell(script, cell)))) {
-		// Without the limit, the share is near 0. The benchmark has the exact figures, which need an idle machine.
+	const postgres = hasPostgres() ? await startPostgres() : undefined;
+	onTestFinished(() => postgres?.stop());
+	const shared = { load: 4, callers: 3, timeoutMs: 1_500, database: postgres?.env };
+	const cells: OwnerCell[] = [
+		{ ...shared, work: 'blocks', seconds: 10 },
+		{ ...shared, work: 'computes', seconds: 10 },
+		...(postgres ? [{ ...shared, work: 'pool', seconds: 6 } as const] : []),
+	];
+	const outcomes = await Promise.all(cells.map((cell) => runOwnerCell(script, cell)));
+	for (const { timelyShare, recoveryMs, codes } of outcomes) {
+		// Without refusals, the share is near 0. The benchmark has the exact figures, which need an idle machine.
 		expect(timelyShare).toBeGreaterThan(0.5);
 		expect(recoveryMs).toBeDefined();
+		expect(codes).toContain('MESH_BUSY');
 	}
 });

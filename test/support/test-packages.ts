@@ -2,9 +2,10 @@
 
 import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { fileURLToPath } from 'node:url';
+import { resolve } from 'node:path';
 
-const modules = fileURLToPath(new URL('../tools/node_modules/', import.meta.url));
+// Not relative to this file, because benchmarks and child processes run it from a bundle.
+const modules = `${resolve('test/tools/node_modules')}/`;
 const load = createRequire(modules);
 
 /**

@@ -28,13 +28,15 @@ export interface Outcome {
 }
 
 export interface OwnerCell {
-	/** Whether the handler blocks the process, or waits for a resource that serves one call at a time. */
-	readonly work: 'blocks' | 'waits';
-	readonly hasLimit: boolean;
+	/** The handler blocks the process at once, computes after an `await`, or queries PostgreSQL through a pool. */
+	readonly work: 'blocks' | 'computes' | 'pool';
+	/** The variables of the database, for `pool`. */
+	readonly database?: Readonly<Record<string, string>> | undefined;
+	readonly timeoutMs: number;
 	/** The requests of the peak, as a multiple of the owner's capacity. */
 	readonly load: number;
 	readonly callers: number;
-	/** The length of the peak. */
+	/** The length of the peak. For a pool, it counts from the end of the calls that began before the first timeout. */
 	readonly seconds: number;
 }
 
