@@ -114,7 +114,7 @@ it('one caller, who withdraws each request just before the handler would find it
 
 it('requestByKey does not take a refused request to another member', () =>
 	withOwner(HANDLERS['waits for a pool'], async ({ cluster, callers: [caller], flow }) => {
-		await flow(CALL_MS / 4, 4_000);
+		void (await flow(CALL_MS / 4, 4_000));
 		const runs: string[] = [];
 		await cluster.start({ name: 'other' }, (mesh) => mesh.handle('work', (message) => void runs.push(message.text())));
 		await cluster.sleep(500);
@@ -170,9 +170,9 @@ it('calls that hang do not keep a limit in force', () => {
 	return withOwner(
 		({ queue }, number) => (!hangs ? queue(CALL_MS) : number < 1_700 && new Promise(() => undefined)),
 		async ({ flow }) => {
-			await flow(CALL_MS / 4, 14_000);
+			void (await flow(CALL_MS / 4, 14_000));
 			hangs = true;
-			await flow(CALL_MS / 4, 5_000);
+			void (await flow(CALL_MS / 4, 5_000));
 			const later = await flow(CALL_MS, 1_000);
 			expect(await countOf(later, 'reply')).toBe(later.length);
 		},
