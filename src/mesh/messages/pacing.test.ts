@@ -7,7 +7,7 @@ import { ComputeTime, Pacing } from './pacing.ts';
 
 /**
  * In each turn, up to 60 calls start, and then finish one by one. Each computes for `computeMs`, and `otherMs` of other
- * work is spread between them. Resolves to the mean number of calls in the last turns.
+ * work is spread between them. Resolves to the mean number of calls in a turn.
  */
 async function callsPerTurn(computeMs: number, otherMs: number): Promise<number> {
 	let now = 1;
@@ -32,7 +32,7 @@ async function callsPerTurn(computeMs: number, otherMs: number): Promise<number>
 		for (const callback of callbacks.splice(0)) callback();
 		counts.push(count);
 	}
-	return counts.slice(-10).reduce((sum, count) => sum + count) / 10;
+	return counts.reduce((sum, count) => sum + count) / counts.length;
 }
 
 it('starts about 200 ms of computing in a turn', async () => {
