@@ -26,7 +26,8 @@ export const PRINTED_LINKS: Readonly<Record<string, RegExp>> = {
 	'docs/reference.md': /LONGBOW_GOSSIP_PORT/,
 	'docs/serf.md#in-a-consul-pool': /tags/,
 	'docs/simulation.md': /invariant/,
-	'docs/troubleshooting.md#requests-time-out': /unfinished calls/,
+	'docs/troubleshooting.md#a-member-is-overloaded': /add members/,
+	'docs/troubleshooting.md#requests-time-out': /something slow/,
 	'docs/troubleshooting.md#stalls': /CPU limit/,
 	'docs/tuning.md#without-tcp': /streams/,
 };
