@@ -98,3 +98,8 @@ it.each([
 it('leaves YAML with an assignment in it to the other parser', () => {
 	expect(parse('# ours\neventHandlers: |\n  L=a ./run.sh')).toEqual({ strayLine: 2 });
 });
+
+it("does not let another program's backslash swallow a setting without a prefix", () => {
+	const file = parse('OTHER=logs\\\nadminTokenFile=/token');
+	expect('variables' in file && file.variables.get('adminTokenFile')?.value).toBe('/token');
+});

@@ -171,14 +171,9 @@ function isMapping(value: unknown): value is Readonly<Record<string, unknown>> {
 
 /** An empty string means unset, because Helm renders unset values that way. */
 function givenOf(value: unknown, label: string): Given {
-	if (typeof value !== 'object' || value === null) return withoutCommentLines(textOf(value, label)).trim();
+	if (typeof value !== 'object' || value === null) return textOf(value, label).trim();
 	if (Array.isArray(value)) return value.map((each) => textOf(each, label));
 	return Object.fromEntries(Object.entries(value).map(([key, each]) => [key, textOf(each, label)]));
-}
-
-/** YAML keeps them in a block of text, where they would become entries of a list. */
-function withoutCommentLines(text: string): string {
-	return text.includes('\n') ? text.replace(/^[ \t]*#.*/gm, '') : text;
 }
 
 function textOf(value: unknown, label: string): string {

@@ -54,6 +54,8 @@ it.each<[Input, string, string]>([
 	['gossip:\n  tags: |\n    # role=db\n    zone=a\n    #rack=7', 'tags', 'zone=a'],
 	['gossip:\n  allowNames: |\n    a-*\n    # b, c\n', 'allowNames', 'a-*'],
 	['gossip:\n  label: "#1"', 'label', '#1'],
+	['gossip:\n  label: |\n    #prod\n', 'label', '#prod'],
+	['gossip:\n  label: >\n    # a\n    b\n', 'label', '# a b'],
 	['eventHandlers: |\n  "./a b.sh"\n  # user=./c.sh', 'eventHandlers', '*="./a b.sh"'],
 	['eventHandlers: |-\n  "./a b.sh"', 'eventHandlers', '*="./a b.sh"'],
 	[`gossip.label: "it's \\u0061"`, 'label', "it's a"],
