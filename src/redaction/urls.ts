@@ -14,6 +14,9 @@ const END_OF_PATH = /[?#;=&]|:(?![\d:]*$)|%3[abdf]|%40/i;
 const BARE_QUERY = /\?(?=[\w.%[\]-]+=)|\?(?<=\/[^/?]*\?)/;
 /** Ends at its closing quote, or at a space. The scheme is bounded, so that a long word takes linear time. */
 const URL_IN_TEXT = /(?<=(["']))\w{1,32}:\/\/[^\n"']*\1(?=[\s,;:.)]|$)|\w{1,32}:\/\/\S+/g;
+/** As commands such as curl take it: a host with a port or a domain, and a login before it or a query after its path. */
+const BARE_URL =
+	/(?<=^|[\s"'=])(?:[\w.-]{1,64}:[^\s/@"']{1,256}@[\w-]+[.:/][^\s"']+|[\w-]{1,64}[.:][\w.:-]{1,256}\/[^\s"'?]{0,1024}\?[^\s"']+)/g;
 const PUNCTUATION = /["',;:.)\]}>]{1,4}$/;
 
 /** The value up to the end of its plain path, with `***` for the rest and for credentials. Other values are unchanged. */
@@ -30,10 +33,12 @@ export function plainUrl(value: string): string {
 
 /** A message or a command, with each URL in it as {@link plainUrl} shows it. */
 export function withPlainUrls(text: string): string {
-	return text.replace(URL_IN_TEXT, (found) => {
-		// These are the lines of a stack trace.
-		if (found.startsWith('file:///')) return found;
-		const url = found.replace(PUNCTUATION, '');
-		return plainUrl(url) + found.slice(url.length);
-	});
+	return text.replace(URL_IN_TEXT, shown).replace(BARE_URL, (found) => shown(`x://${found}`).slice('x://'.length));
+}
+
+function shown(found: string): string {
+	// These are the lines of a stack trace.
+	if (found.startsWith('file:///')) return found;
+	const url = found.replace(PUNCTUATION, '');
+	return plainUrl(url) + found.slice(url.length);
 }
