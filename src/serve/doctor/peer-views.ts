@@ -11,6 +11,8 @@ export interface PeerView {
 	/** Undefined if the member could not be asked; `problem` says why. */
 	readonly seen: SeenByPeer | undefined;
 	readonly problem: string | undefined;
+	/** It shows its status only to members, and does not take this host for one. */
+	readonly isDenied?: boolean;
 }
 
 export interface SeenByPeer {
@@ -70,7 +72,7 @@ async function askPeer(member: Member, source: StatusSource, tls: ClientTls | un
 		if (!(error instanceof FlightError)) throw error;
 		const silent = error.code === 'DEADLINE_EXCEEDED' || (error.code === 'UNAVAILABLE' && error.tls === undefined);
 		const problem = silent ? `no answer from ${address}` : `${address}: ${error.message}`;
-		return { member, seen: undefined, problem };
+		return { member, seen: undefined, problem, isDenied: error.code === 'PERMISSION_DENIED' };
 	}
 }
 
