@@ -39,6 +39,6 @@ it('starts about 200 ms of computing in a turn', async () => {
 	expect(await callsPerTurn(20, 0)).toBeLessThan(16);
 });
 
-it('keeps starting cheap calls in a process whose turns are long because of other work', async () => {
-	expect(await callsPerTurn(0, 500)).toBeGreaterThan(40);
+it.each([500, 900, 2_000])('keeps starting cheap calls in a process whose turns have %i ms of other work', async (ms) => {
+	expect(await callsPerTurn(0, ms)).toBeGreaterThan(40);
 });
