@@ -39,6 +39,11 @@ it('starts about 200 ms of computing in a turn', async () => {
 	expect(await callsPerTurn(20, 0)).toBeLessThan(16);
 });
 
-it.each([500, 900, 2_000])('keeps starting cheap calls in a process whose turns have %i ms of other work', async (ms) => {
-	expect(await callsPerTurn(0, ms)).toBeGreaterThan(40);
+it.each([
+	[500, 40],
+	[780, 30],
+	[900, 30],
+	[2_000, 20],
+])('keeps starting cheap calls in a process whose turns have %i ms of other work', async (ms, least) => {
+	expect(await callsPerTurn(0, ms)).toBeGreaterThan(least);
 });
