@@ -146,6 +146,20 @@ function testNewReleases(): void {
 		expect(await keysAfter(CHART)).toBe(KEY);
 	});
 
+	it('does not give a left-over key to pods that have outlived their StatefulSet', async () => {
+		await server.sh(`kubectl create secret generic ${GENERATED} --from-literal=keys=${KEY}`);
+		const { template } = await apply(CHART, '--set gossip.label=shared');
+		const spec = {
+			containers: [{ name: 'agent', image: 'pinned' }],
+			serviceAccountName: template.spec.serviceAccountName,
+		};
+		server.write('pod.json', JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'longbow-0' }, spec }));
+		await server.sh('kubectl create --filename=pod.json && kubectl delete statefulset longbow');
+		const keys = await keysAfter(CHART, '--reuse-values');
+		await server.sh('kubectl delete pod longbow-0 --force');
+		expect(keys).toBeUndefined();
+	});
+
 	it('does not drop the encryption when its Secret is deleted', async () => {
 		const installed = await apply(CHART);
 		await server.sh(`kubectl delete secret ${GENERATED}`);
