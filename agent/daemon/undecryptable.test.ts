@@ -85,5 +85,5 @@ it('attributes packets of the original Longbow to it and not to a missing key', 
 	const from = { host: '10.0.0.9', port: 7946 };
 	status.emit({ type: 'rejected', seq: 1, at: 1_000, code: 'original-longbow', detail: '', from });
 	expect(records).toMatchObject([{ level: 'warn', event: 'unreadable' }]);
-	expect(records[0]?.reason).toMatch(/^1 packet from 10\.0\.0\.9 cannot be read: sent by the original Longbow/);
+	expect(records[0]?.reason).toMatch(/^1 packet from 10\.0\.0\.9 cannot be read: it is a node of the original Longbow/);
 });

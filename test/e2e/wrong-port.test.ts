@@ -33,7 +33,9 @@ describe.each([
 		}
 		const unreadable = (): string[] => agent.log.filter((line) => line.includes('"unreadable"'));
 		await until('the warning', () => unreadable().length > 0);
-		expect(unreadable()).toEqual([expect.stringMatching(/"warn".*a client that speaks HTTP has connected/)]);
+		expect(unreadable()).toEqual([
+			expect.stringMatching(/"warn".*a client that speaks HTTP.* connects to the gossip port/),
+		]);
 		const metrics = await (await fetch(`http://${agent.metrics}/metrics`)).text();
 		expect(metrics.match(/^gossip_rejected_total.* [1-9]\d*$/gm)).toEqual([expect.stringContaining('unknown-type')]);
 	});
@@ -49,7 +51,7 @@ describe.each([
 		expect(warnings[0]).toContain('a seed likely has the wrong port');
 		expect(warnings.find((line) => line.includes('MESH_ISOLATED'))).toContain('use the gossip port of the peer');
 		const { out } = await cli(['doctor', '--only', 'udp-out,label,peers', '--addr', agent.status]);
-		expect(out).toContain('Its port is not a gossip port');
+		expect(out).toContain('rejects them: this node has connected to a port that is not a gossip port');
 		expect(out).toContain('rejected from 127.0.0.1: a server that speaks HTTP');
 		expect(out).toContain('answers with another protocol');
 		for (const text of [out, ...warnings]) expect(text).not.toMatch(KEYS_OR_LABELS);

@@ -89,7 +89,7 @@ describe('a node that cannot join', () => {
 			const a = await cluster.restart('a', { ...keys(2), seeds: [] });
 			await cluster.sleep(60_000);
 			expect(a.status.isolation?.cause).toBe('key');
-			expect(warnings).toEqual([expect.stringMatching(/^a: .* contacts this node with another key/)]);
+			expect(warnings).toEqual([expect.stringMatching(/^a: .* contacts this node, but .* have different keys/)]);
 		}));
 
 	it('is no longer isolated once it has a peer, and warns again the next time', () =>

@@ -47,7 +47,9 @@ describe('a node without keys or an allow list', () => {
 			await cluster.start(both(2), { seeds: ['203.0.113.1'] });
 			await cluster.sleep(70_000);
 			expect(cluster.warnings).toContainEqual(
-				expect.stringMatching(/^n1 MESH_ISOLATED: .*ignores the public address 203\.0\.113\.2; set keys/),
+				expect.stringMatching(
+					/^n1 MESH_ISOLATED: .*203\.0\.113\.2 contacts this node, but public addresses .* set keys/,
+				),
 			);
 		}));
 

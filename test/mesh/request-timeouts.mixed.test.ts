@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { MeshError } from '../../src/mesh/api/errors.ts';
 import type { Mesh } from '../../src/mesh/index.ts';
 import { TIMEOUT_WATCHES_MAX } from '../../src/mesh/messages/request-timeouts.ts';
+import { whyDocument } from '../../src/status/index.ts';
 import { type NodeOptions, runCluster, type TestCluster } from '../../src/testing/index.ts';
 import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import { doctor, headline } from '../support/conditions.ts';
@@ -84,6 +85,7 @@ it('names an overloaded owner and its topic once in the log, and in the doctor a
 			text: expect.stringContaining(cause),
 			try: [`make ${ADVICE}`],
 		});
+		expect(whyDocument(caller.status, 'owner')?.likely.text).toContain(cause);
 		await cluster.sleep(25_000);
 		expect(caller.status.messages).not.toHaveProperty('timeouts');
 		expect(headline(caller)).toMatch(/^All 3 members are alive\./);

@@ -86,7 +86,7 @@ describe('why, with rejected input', () => {
 		world.kill(hosts[3]!);
 		runWithKey(2);
 		expect(rig.why(0, 3).likely.text).toMatch(/^It left at .* different keys/);
-		expect(noMemberText(rig.source(hosts[0]!), 'new')).toMatch(/runs on 10.0.0.4, .* a different key$/);
+		expect(noMemberText(rig.source(hosts[0]!), 'new')).toMatch(/runs on 10.0.0.4, .* have different keys/);
 		runWithKey(1);
 		untilState(rig, 0, 3, 'dead');
 		expect(rig.why(0, 3).likely.code).toBe('process');

@@ -315,7 +315,7 @@ describe('why, with process faults', () => {
 		rig.world.input(rig.hosts[0]!, { type: 'packet', from: address, bytes: Uint8Array.of(1, 0, 0, 0, 0, 7, 0) });
 		expect(rig.why(0, 4).likely).toEqual({
 			code: 'version',
-			text: `It sends packets, but this node rejected 1 packet from ${address.host} in the last 10m (original-longbow): they come from the original Longbow, which uses a different protocol.`,
+			text: `It sends packets, but this node rejected 1 packet from ${address.host} in the last 10m (original-longbow): it is a node of the original Longbow, which uses a different protocol.`,
 		});
 	});
 

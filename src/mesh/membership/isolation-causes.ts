@@ -2,7 +2,7 @@
 
 import { canOnlyList, type DiscoveryHealth, verdictAndStep } from '../../discovery/index.ts';
 import { canReach } from '../../net/index.ts';
-import type { Isolation } from '../../status/index.ts';
+import { type Isolation, REJECTION_CAUSES, rejectionCause } from '../../status/index.ts';
 import {
 	type Address,
 	Admission,
@@ -15,21 +15,11 @@ import { DEFAULT_PORT } from '../arguments/options.ts';
 
 export type Cause = Omit<Isolation, 'since'>;
 
-const ADVICE = {
-	label: 'give all members the same label',
-	// The label is authenticated, so an encrypted response with another label cannot be decrypted either.
-	key: 'give all members the same keys and label',
-	version: 'give all members the same compat option',
-	'allow-list': 'extend allowCidrs or allowNames',
-	'address-family': 'bind to ::, on a host that has addresses of both families',
-	refused: 'check the host and the port, and that the peer is running',
-	'no-answer': 'check the host and the port, firewalls, and that keys, label and allow lists are those of the peers',
-} as const;
-export const PUBLIC_ADVICE = 'set keys on all members, or list their networks in allowCidrs';
-const SAME_LABEL_ADVICE = 'give all members the same keys, and each cluster its own label';
+/** The label is authenticated, so an encrypted response with another label cannot be decrypted either. */
+const KEY_OR_LABEL_ADVICE = 'give both the same keys and label, if they should be one cluster';
 
 /** The texts are those of key rejections, and of memberlist's stream errors. The first match counts. */
-const REJECTIONS: readonly (readonly [reason: RegExp, cause: keyof typeof ADVICE, problem: string])[] = [
+const REJECTIONS: readonly (readonly [reason: RegExp, cause: 'label' | 'key' | 'version', problem: string])[] = [
 	[/rejected by the peer: the label/, 'label', 'has another label than this node'],
 	[/the peer has another key/, 'key', 'has another key than this node'],
 	[/this node sends clear text/, 'key', 'accepts no clear text, and this node has verifyOutgoing: false'],
@@ -44,8 +34,9 @@ const REJECTIONS: readonly (readonly [reason: RegExp, cause: keyof typeof ADVICE
 export function incompatiblePeer(answer: JoinAnswer): Cause | undefined {
 	const { address, reason = '' } = answer;
 	const [, cause, problem] = REJECTIONS.find(([pattern]) => pattern.test(reason)) ?? [];
-	const found = cause && causeOf(cause, `${formatAddress(address)} ${problem}`);
-	return found && hasSameLabel(answer) ? { ...found, advice: SAME_LABEL_ADVICE } : found;
+	if (!cause) return undefined;
+	const advice = cause === 'key' && !hasSameLabel(answer) ? KEY_OR_LABEL_ADVICE : REJECTION_CAUSES[cause].advice;
+	return { cause, problem: `${formatAddress(address)} ${problem}`, advice };
 }
 
 /** The peer has said that only the keys differ. */
@@ -78,29 +69,31 @@ export function explainedAnswer(answer: JoinAnswer): JoinAnswer {
 export function silentPeer(answer: JoinAnswer): Cause {
 	const { address, reason = '' } = explainedAnswer(answer);
 	const peer = formatAddress(address);
-	return reason.endsWith('ECONNREFUSED')
-		? causeOf('refused', `${peer} does not answer, and refuses connections`)
-		: causeOf('no-answer', `${peer} cannot be joined (${reason})`);
+	if (reason.endsWith('ECONNREFUSED')) {
+		const advice = 'check the host and the port, and that the peer is running';
+		return { cause: 'refused', problem: `${peer} does not answer, and refuses connections`, advice };
+	}
+	const advice = 'check the host and the port, firewalls, and that keys, label and allow lists are those of the peers';
+	return { cause: 'no-answer', problem: `${peer} cannot be joined (${reason})`, advice };
 }
 
 /** This node rejects input that can be that of its peers. A seed that has no seeds itself has no other evidence. */
 export function rejectedPeer({ code, detail, from }: Extract<MeshEvent, { type: 'rejected' }>): Cause | undefined {
-	if (from === undefined) return undefined;
-	if (code === 'bad-label') return causeOf('label', `${from.host} contacts this node with another label (${detail})`);
-	if (code === 'cannot-decrypt') return causeOf('key', `${from.host} contacts this node with another key`);
-	if (code === 'public-address')
-		return { cause: 'allow-list', problem: `this node ignores the public address ${from.host}`, advice: PUBLIC_ADVICE };
-	if (code !== 'address-not-allowed' && code !== 'name-not-allowed') return undefined;
-	return causeOf('allow-list', `the allow lists of this node reject ${detail} from ${from.host}`);
+	const { mismatch, because, advice = '' } = rejectionCause({ code, detail }) ?? {};
+	if (from === undefined || mismatch === undefined || mismatch === 'version') return undefined;
+	return { cause: mismatch, problem: `${from.host} contacts this node, but ${because} (${detail})`, advice };
 }
 
 /** A discovered peer that this node never contacts. */
 export function excludedPeer(peer: Address, boundHost: string, allowCidrs: readonly string[]): Cause | undefined {
 	const text = formatAddress(peer);
-	if (!canReach(boundHost, peer.host))
-		return causeOf('address-family', `this node is bound to ${boundHost}, and cannot reach ${text}`);
-	const isAllowed = new Admission(allowCidrs, []).allowsHost(peer.host);
-	return isAllowed ? undefined : causeOf('allow-list', `the allow list of this node does not contain ${text}`);
+	if (!canReach(boundHost, peer.host)) {
+		const advice = 'bind to ::, on a host that has addresses of both families';
+		return { cause: 'address-family', problem: `this node is bound to ${boundHost}, and cannot reach ${text}`, advice };
+	}
+	if (new Admission(allowCidrs, []).allowsHost(peer.host)) return undefined;
+	const { advice } = REJECTION_CAUSES.address;
+	return { cause: 'allow-list', problem: `the allow list of this node does not contain ${text}`, advice };
 }
 
 export function failedDiscovery(health: DiscoveryHealth): Cause | undefined {
@@ -108,8 +101,4 @@ export function failedDiscovery(health: DiscoveryHealth): Cause | undefined {
 	if (problem === undefined || (canOnlyList(health) && addresses.length > 0)) return undefined;
 	const { verdict, step = `check the settings of ${provider} discovery` } = verdictAndStep(problem);
 	return { cause: 'discovery', problem: verdict, advice: step };
-}
-
-function causeOf(cause: keyof typeof ADVICE, problem: string): Cause {
-	return { cause, problem, advice: ADVICE[cause] };
 }

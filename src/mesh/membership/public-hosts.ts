@@ -1,6 +1,6 @@
 // Makes a node without keys or an allow list ignore public addresses, and reports the first one.
 
-import type { StatusSource } from '../../status/index.ts';
+import { REJECTION_CAUSES, type StatusSource } from '../../status/index.ts';
 import { type Address, isPublicIPv4, type Memberlist } from '../../swim/index.ts';
 import type { LinkSecurity } from '../../wire/index.ts';
 import type { MeshOptions } from '../api/mesh.ts';
@@ -8,7 +8,6 @@ import type { Scope } from '../runtime/scope.ts';
 import { isUnprotected, literalHosts } from './advertise.ts';
 import type { Binding } from './binding.ts';
 import type { Providers } from './discovery.ts';
-import { PUBLIC_ADVICE } from './isolation-causes.ts';
 
 interface PublicHostsParts {
 	readonly machine: Memberlist;
@@ -38,7 +37,7 @@ export function ignorePublicHosts(parts: PublicHostsParts): void {
 		if (event.type !== 'rejected' || event.code !== 'public-address' || hasWarned || discovery.isResolving) return;
 		hasWarned = true;
 		const problem = `${event.from?.host} is a public address, so this node without keys or an allow list ignores it`;
-		const advice = `if it is a member, ${PUBLIC_ADVICE}; longbow-mesh doctor names further addresses`;
+		const advice = `${REJECTION_CAUSES.public.advice}; longbow-mesh doctor names further addresses`;
 		scope.warn('MESH_ADDRESS_IGNORED', `${problem}; ${advice}`);
 	});
 }

@@ -2,8 +2,11 @@
 
 import { expect, it } from 'vitest';
 import { testMember, testSource } from '../../../test/support/status-source.ts';
+import { asOption, conditionsOf } from '../../status/index.ts';
 import { checkMessages } from './checks/service.ts';
+import { withConditions } from './conditions.ts';
 import type { DoctorContext } from './context.ts';
+import { checkReport } from './report.ts';
 import { chooseTargets } from './targets.ts';
 
 const source = testSource([
@@ -11,11 +14,15 @@ const source = testSource([
 	testMember('x', { cutPath: { helper: 'n1' } }),
 	testMember('y', { cutPath: { helper: undefined } }),
 ]);
+const messages = { members: [] };
 
 it('fails for a cut path without a detour, and counts the other cut paths', () => {
-	expect(checkMessages({ source } as unknown as DoctorContext)).toMatchObject({
+	const measured = checkMessages({ source: { ...source, messages } } as unknown as DoctorContext);
+	expect(
+		checkReport('messages', withConditions('messages', measured, conditionsOf(source, source.members)), asOption),
+	).toMatchObject({
 		result: 'fail',
-		text: 'the path to y is cut: there is no detour, so messages fail; 1 other path is cut too',
+		text: '2 paths are cut: y does not answer this node directly; there is no detour, so messages fail',
 		data: {
 			cutPaths: [
 				{ name: 'x', helper: 'n1' },

@@ -2,11 +2,12 @@
 
 import { recheck } from '../../discovery/index.ts';
 import { type Mesh, MeshError, oneSocketReasonOf } from '../../mesh/index.ts';
-import { encryptionOf, type SettingFormat } from '../../status/index.ts';
+import { conditionsOf, encryptionOf, type SettingFormat } from '../../status/index.ts';
 import { ipBytes, isLive, type Member, quote } from '../../swim/index.ts';
 import type { ClientTls } from '../flight/index.ts';
 import { longestPing } from './checks/mtu.ts';
 import { CHECKS } from './checks.ts';
+import { withConditions } from './conditions.ts';
 import { CHECK_IDS, type CheckId, type DoctorContext, pingWaitMs } from './context.ts';
 import { skip } from './finding.ts';
 import { once } from './once.ts';
@@ -76,10 +77,10 @@ export class Doctor {
 		});
 		try {
 			const available = { ...CHECKS, ...this.#parts.checks };
-			const checks = await Promise.all(
-				ids.map(async (id) =>
-					checkReport(id, (await available[id]?.(context)) ?? AGENTS_ONLY, this.#parts.formatSetting),
-				),
+			const findings = await Promise.all(ids.map(async (id) => (await available[id]?.(context)) ?? AGENTS_ONLY));
+			const conditions = conditionsOf(context.source, peer ? [context.source.self, peer] : context.source.members);
+			const checks = ids.map((id, index) =>
+				checkReport(id, withConditions(id, findings[index]!, conditions), this.#parts.formatSetting),
 			);
 			return doctorReport(context.source.self.name, checks, startedAt);
 		} finally {

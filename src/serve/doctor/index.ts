@@ -2,7 +2,6 @@
 
 export { checkAddrOffline } from './checks/addr.ts';
 export { checkDiscovery, checkDiscoveryOffline } from './checks/discovery.ts';
-export { MALFORMED } from './checks/label.ts';
 export { CHECK_IDS, type CheckId, type DoctorContext, type Surroundings } from './context.ts';
 export type { DoctorParts } from './doctor.ts';
 export { type Finding, fail, pass, skip, warn } from './finding.ts';

@@ -2,7 +2,7 @@
 
 import { randomInt } from 'node:crypto';
 import type { DiscoveryHealth } from '../../discovery/index.ts';
-import type { StatusSource } from '../../status/index.ts';
+import { isBehindCut, type StatusSource } from '../../status/index.ts';
 import { type Address, formatAddress, isLive, type Member } from '../../swim/index.ts';
 
 export interface Target {
@@ -33,9 +33,9 @@ export function chooseTargets(
 	const others = source.members.filter(({ name }) => name !== source.self.name);
 	const live = others.filter(isLive);
 	const suspects = live.filter(({ state }) => state === 'suspect');
-	const cut = live.filter(({ state, cutPath }) => state === 'alive' && cutPath);
+	const cut = live.filter((member) => isBehindCut(member, source));
 	const alive = sample(
-		live.filter(({ state, cutPath }) => state === 'alive' && !cutPath),
+		live.filter((member) => member.state === 'alive' && !cut.includes(member)),
 		MEMBERS_MAX,
 		random,
 	);

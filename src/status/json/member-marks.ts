@@ -8,8 +8,3 @@ export function marksText({ Degraded, Silent, CutPath }: MemberMarks): string {
 	const detour = CutPath?.Helper ? `detour via ${label(CutPath.Helper)}` : 'no detour';
 	return `${Degraded ? ', degraded' : ''}${Silent ? ', silent' : ''}${CutPath ? `, cut path, ${detour}` : ''}`;
 }
-
-/** What happens to the messages on a cut path, as a clause. */
-export function detourText(helper: string | null | undefined): string {
-	return helper ? `messages take a detour through ${label(helper)}` : 'there is no detour, so messages fail';
-}

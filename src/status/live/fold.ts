@@ -26,6 +26,7 @@ export function fold(snapshot: LiveSnapshot, delta: LiveDelta): LiveSnapshot {
 		...(detection && { detection }),
 		...(discovery && { discovery }),
 		...(conditions && { conditions }),
+		...(delta.otherConditions && { otherConditions: delta.otherConditions }),
 		...(service && { service }),
 		...(playback && { playback }),
 		members: foldMembers(snapshot.members, delta),

@@ -1,6 +1,7 @@
 // Produces the snapshots and per-client deltas of the live stream.
 
 import type { Instant } from '../../swim/index.ts';
+import { otherConditions } from '../conditions/conditions.ts';
 import { eventPage } from '../json/event-object.ts';
 import { ownerCount } from '../json/ring-object.ts';
 import { ServiceSampler } from '../service/service-sampler.ts';
@@ -169,6 +170,7 @@ export class LiveView {
 			detection: liveDetection(source, mesh.counts.alive + mesh.counts.suspect),
 			discovery: liveProviders(source, this.#about.discovery()),
 			...this.#service.sample,
+			otherConditions: otherConditions(source, members),
 			...(this.#about.playback && { playback: this.#about.playback() }),
 		};
 		let changed = false;

@@ -2,7 +2,12 @@
 
 import { describe, expect, it } from 'vitest';
 import { liveMember, liveSnapshot } from '../../../dashboard/state/samples.ts';
+import { testMember, testSource } from '../../../test/support/status-source.ts';
+import type { Member } from '../../swim/index.ts';
+import { otherConditions } from '../conditions/conditions.ts';
 import { clock } from '../format/clock.ts';
+import type { StatusSource } from '../source.ts';
+import type { LiveSnapshot } from './live.ts';
 import { plainText, type VerdictContext, verdictOf } from './verdict.ts';
 
 const NOW = Date.parse('2026-11-22T14:02:34.000Z');
@@ -18,6 +23,14 @@ const dead = (name: string, agoMs: number, zone: string | null = null) =>
 const OLD = NOW - 3 * 3_600_000;
 const odd = { member: 'longbow-437', digest: '03be44d0', since: NOW - 40_000, heardAt: NOW - 1_000 };
 
+const withOthers = (snapshot: LiveSnapshot, members: readonly Member[], source: StatusSource = testSource()) => ({
+	...snapshot,
+	otherConditions: otherConditions(source, members),
+});
+const cutOff = (name: string, helper: string | undefined) =>
+	testMember(name, { cutPath: { helper }, address: { host: '10.0.0.9', port: 7946 } });
+const CHECK_ROUTES = 'Check routes and firewalls between this host and 10.0.0.9, in both directions.';
+
 const TABLE: readonly (readonly [
 	kind: string,
 	snapshot: ReturnType<typeof liveSnapshot>,
@@ -26,31 +39,27 @@ const TABLE: readonly (readonly [
 ])[] = [
 	[
 		'not-alive',
-		liveSnapshot([...alive(2), liveMember('api', { Tags: { w: '0', 'health-check': 'http-503' } })]),
+		withOthers(liveSnapshot(alive(3)), [testMember('api', { tags: { w: '0', 'health-check': 'http-503' } })]),
 		'All 3 are alive, but 1 health check fails.',
-		'api owns no keys while the check of its service fails: HTTP status 503.',
+		"api owns no keys while the check of its service fails (HTTP status 503). Check that the service runs and answers; its agent's log names the last error.",
 	],
 	[
 		'not-alive',
-		liveSnapshot([...alive(2), liveMember('api', { Degraded: true })]),
+		withOthers(liveSnapshot(alive(3)), [testMember('api', { degraded: true })]),
 		'All 3 are alive, but 1 is degraded.',
-		'api loses many packets, so requests are routed to other members.',
+		'api loses many packets, so requests are routed to other members. Look for dropped packets and errors on its host.',
 	],
 	[
 		'not-alive',
-		liveSnapshot([...alive(2), liveMember('api', { CutPath: { Helper: 'db' } })]),
+		withOthers(liveSnapshot(alive(3)), [cutOff('api', 'db')]),
 		'All 3 are alive, but 1 path is cut.',
-		'api does not answer this node directly; messages take a detour through db.',
+		`api does not answer this node directly; messages take a detour through db. ${CHECK_ROUTES}`,
 	],
 	[
 		'not-alive',
-		liveSnapshot([
-			...alive(2),
-			liveMember('api', { CutPath: { Helper: 'db' } }),
-			liveMember('old', { CutPath: { Helper: null } }),
-		]),
+		withOthers(liveSnapshot(alive(4)), [cutOff('api', 'db'), cutOff('old', undefined)]),
 		'All 4 are alive, but 2 paths are cut.',
-		'old does not answer this node directly; there is no detour, so messages fail.',
+		`old does not answer this node directly; there is no detour, so messages fail. ${CHECK_ROUTES}`,
 	],
 	[
 		'not-alive',
@@ -173,12 +182,16 @@ describe('the verdict', () => {
 	});
 
 	it('reports a slow topic, unless something is more urgent', () => {
-		const service = { slowTopics: { total: 1, rows: [{ topic: 'index', running: 1_024 }] } };
-		const verdict = verdictOf({ ...liveSnapshot(alive(3)), service }, context);
+		const slowTopics = [{ topic: 'index', running: 1_024 }];
+		const source = {
+			...testSource(),
+			messages: { members: [], slowTopics, stalledTopics: [], missed: 0, lastLoss: null },
+		};
+		const verdict = verdictOf(withOthers(liveSnapshot(alive(3)), [], source), context);
 		expect(plainText([...verdict.line, ' ', ...verdict.detail])).toBe(
 			'All 3 are alive, but 1 topic is slow. The messages of index wait. Make its subscribers faster, or send less.',
 		);
-		const withDeath = { ...liveSnapshot([...alive(2), dead('b', 1_000)]), service };
+		const withDeath = withOthers(liveSnapshot([...alive(2), dead('b', 1_000)]), [], source);
 		expect(plainText(verdictOf(withDeath, context).line)).not.toContain('slow');
 	});
 
@@ -193,8 +206,11 @@ describe('the verdict', () => {
 	});
 
 	it('still names a crash as the cause of a death while packets of some host are rejected', () => {
-		const health = { rejecting: { host: '10.9.9.9', cause: 'key' } } as const;
-		const { detail } = verdictOf(liveSnapshot([...alive(2), dead('b', 1_000)], { health }), context);
+		const source = testSource();
+		const from = { host: '10.9.9.9', port: 7946 };
+		for (const seq of [1, 2, 3])
+			source.emit({ type: 'rejected', seq, at: source.now(), code: 'cannot-decrypt', detail: '', from });
+		const { detail } = verdictOf(withOthers(liveSnapshot([...alive(2), dead('b', 1_000)]), [], source), context);
 		expect(plainText(detail)).toContain('It has stopped, or the network to it is cut. Packets from 10.9.9.9');
 	});
 

@@ -2,8 +2,8 @@
 
 import { expect, it } from 'vitest';
 import { testSource } from '../../../test/support/status-source.ts';
+import { serviceConditions } from '../conditions/service.ts';
 import type { MessagesStatus } from '../messages-status.ts';
-import { conditionsOf } from './conditions.ts';
 import { ServiceSampler } from './service-sampler.ts';
 
 const NONE: MessagesStatus = { members: [], stalledTopics: [], missed: 0, lastLoss: null };
@@ -64,9 +64,9 @@ it.each([
 ] as const)('reports an %s loss of %s and %s for five minutes', (direction, member, topic, reason, cause) => {
 	const source = sourceWith({ lastLoss: { at: 100_000, direction, member, topic, reason } });
 	source.clock = 399_999;
-	expect(conditionsOf(source)).toMatchObject([{ code: 'messages-lost', cause, at: source.wallMs(100_000) }]);
+	expect(serviceConditions(source)).toMatchObject([{ code: 'messages-lost', cause, at: source.wallMs(100_000) }]);
 	source.clock++;
-	expect(conditionsOf(source)).toEqual([]);
+	expect(serviceConditions(source)).toEqual([]);
 });
 
 const UNUSED = { sent: 0, received: 0, requests: 0, requestMs: 0, handled: 0, errors: 0 };

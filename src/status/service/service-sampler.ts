@@ -2,6 +2,8 @@
 
 import { groupsOf, type Placement } from '../../ring/index.ts';
 import type { Instant, Member } from '../../swim/index.ts';
+import type { ServiceCondition } from '../conditions/condition.ts';
+import { jobAdvice, serviceConditions } from '../conditions/service.ts';
 import { label } from '../format/label.ts';
 import { listText } from '../format/units.ts';
 import { type JobStatus, jobRank, type RunStatus } from '../job-status.ts';
@@ -10,7 +12,6 @@ import type { MessagesStatus } from '../messages-status.ts';
 import type { RateLimitStatus } from '../rate-limit-status.ts';
 import type { RegistryStatus } from '../registry-status.ts';
 import type { StatusSource } from '../source.ts';
-import { conditionsOf, jobAdvice, type ServiceCondition } from './conditions.ts';
 import { standInText } from './runs.ts';
 import type {
 	ListExcerpt,
@@ -61,7 +62,7 @@ export class ServiceSampler {
 		const service = this.#service(jobs, now - this.#at);
 		// A delta cannot remove a part.
 		const isUsed = this.#sample.service !== undefined || Object.keys(service).length > 0;
-		this.#sample = { conditions: conditionsOf(source, jobs), ...(isUsed && { service }) };
+		this.#sample = { conditions: serviceConditions(source, jobs), ...(isUsed && { service }) };
 		this.#at = now;
 		this.#intervalMs = Math.max(SAMPLE_MS, (jobs?.length ?? 0) * MS_PER_JOB);
 		return this.#sample;

@@ -6,6 +6,7 @@ import { ownProgram } from '../own-program.ts';
 
 /** Generated clients name their classes after the schemas, so these keep their released names. */
 const SCHEMA_NAMES: Readonly<Record<string, string>> = {
+	Condition: 'OtherCondition',
 	DiscoveryProblemObject: 'Problem',
 	LiveMissedMessages: 'LiveMissed',
 	LiveStalledTopic: 'LiveTopic',

@@ -1,22 +1,19 @@
 // Check `addr`: whether other members can reach this node at its advertised address.
 
 import { canonicalHost, canReach, hostInterfaces, isLoopback, isOwnHost, isWildcard } from '../../../net/index.ts';
-import { conditionsOf, listText, plural, shellWord } from '../../../status/index.ts';
+import { listText, plural, shellWord } from '../../../status/index.ts';
 import { type Address, formatAddress, ipBytes, isLive, sameAddress } from '../../../swim/index.ts';
 import type { DoctorContext, Surroundings } from '../context.ts';
 import { type Finding, fail, pass, skip, warn } from '../finding.ts';
 import { ADVERTISE_THE_HOST } from '../path-cause.ts';
-import { findingOf } from './service.ts';
 
 export async function checkAddr(context: DoctorContext): Promise<Finding> {
 	if (context.noNetwork !== undefined) return skip(context.noNetwork);
 	const { source, discovery } = context;
-	const unreachable = conditionsOf(source, []).find((condition) => condition.unreachable !== undefined);
 	const own = source.self.address;
 	const others = source.members.filter((member) => member.name !== source.self.name && isLive(member));
 	// If the node has members, something may forward the port.
-	const unbound = notListening(own.host, context.bindHost, others.length > 0 && !unreachable ? warn : fail);
-	if (unreachable) return unbound ?? findingOf(unreachable);
+	const unbound = notListening(own.host, context.bindHost, others.length > 0 && !source.unreachable ? warn : fail);
 	const twin = others.find(({ address }) => sameAddress(address, own));
 	if (twin) {
 		return fail(`${formatAddress(own)} is also advertised by ${twin.name}`, {

@@ -2,7 +2,9 @@
 
 import { expect, it } from 'vitest';
 import { type TestSource, testMember, testSource } from '../../../../test/support/status-source.ts';
+import { conditionsOf } from '../../../status/index.ts';
 import { otherProtocolError, type RejectCode } from '../../../swim/index.ts';
+import { withConditions } from '../conditions.ts';
 import type { DoctorContext } from '../context.ts';
 import type { Finding } from '../finding.ts';
 import { checkLabel } from './label.ts';
@@ -23,7 +25,7 @@ it('reports unreadable packets of a host that also scrapes, and names that host 
 	reject(source, 95_000, 'unknown-type', SCRAPE);
 	expect(check(source)).toMatchObject({
 		text: `2 packets rejected from ${HOST}: message type 99`,
-		try: [`find out which program on ${HOST} sends to the gossip port`],
+		try: [[expect.stringContaining('find out which program sends them'), ': ', { setting: 'keys' }]],
 	});
 });
 
@@ -36,9 +38,21 @@ it('names an ignored public address and both ways to admit it, until a member jo
 	expect(check(alone)).toMatchObject({
 		result: 'warn',
 		text: `1 packet rejected from ${HOST}: public addresses cannot join`,
-		try: [[expect.stringContaining('set keys'), { setting: 'allowCidrs' }, expect.anything()]],
+		try: [[expect.stringContaining('set keys'), ': ', { setting: 'allowCidrs' }]],
 	});
 	expect(check(joined).result).toBe('pass');
+});
+
+it('gives the advice of the headline once, for a public address that keeps trying', () => {
+	const source = testSource();
+	for (let i = 0; i < 3; i++) reject(source, source.now(), 'public-address', 'a packet');
+	const conditions = conditionsOf(source, source.members);
+	expect(conditions).toMatchObject([
+		{ code: 'rejected', cause: expect.stringContaining('public addresses cannot join') },
+	]);
+	expect(withConditions('label', check(source), conditions).try).toEqual([
+		[conditions[0]?.advice, ': ', { setting: 'allowCidrs' }],
+	]);
 });
 
 it('does not take a scrape for the return of a mismatch that a join has resolved', () => {

@@ -1,12 +1,11 @@
-// Check `peers`: duplicate names and addresses, isolation, crash loops, and incompatible protocol versions.
+// Check `peers`: duplicate names and addresses, crash loops, and incompatible protocol versions.
 
-import { conditionsOf, listText, plural, REFUSAL, recentCrashes, refusalOf, shellWord } from '../../../status/index.ts';
+import { listText, plural, REFUSAL, recentCrashes, refusalOf, shellWord } from '../../../status/index.ts';
 import { type Address, formatAddress, isLive, type Member, type MeshEvent, sameAddress } from '../../../swim/index.ts';
 import { type DoctorContext, pingWaitMs } from '../context.ts';
 import { type Finding, fail, pass, pastText, skip, warn } from '../finding.ts';
 import { listsMember } from '../lists-member.ts';
 import { ADVERTISE_THE_HOST } from '../path-cause.ts';
-import { findingOf } from './service.ts';
 
 const RECENT_MS = 600_000;
 /** Number of addresses to ping. */
@@ -37,8 +36,6 @@ export async function checkPeers(context: DoctorContext): Promise<Finding> {
 			],
 		});
 	}
-	const isolated = conditionsOf(source, []).find(({ code, unreachable }) => code === 'isolated' && !unreachable);
-	if (isolated) return findingOf(isolated);
 	const twins = sameAddresses(live);
 	if (twins.length > 1) {
 		return fail(

@@ -35,7 +35,7 @@ describe('the timing check', () => {
 		expect(judge(timing(2, { lost: 0.02, isLosing: true }), DEFAULTS).result).toBe('pass');
 		expect(judge(timing(2, { lost: 0.82 }), DEFAULTS)).toMatchObject({
 			result: 'pass',
-			text: 'rtt p99 2.0ms against ackTimeout 100ms; lost 82% earlier, or to members that had failed',
+			text: 'rtt p99 2.0ms against ackTimeout 100ms; lost 82% earlier, or to members that had failed or are cut off',
 		});
 	});
 

@@ -1,10 +1,10 @@
 // Causes in the network: blocked ports, lost packets, partitions and slow links.
 
 import { type Instant, type Member, sameAddress } from '../../../swim/index.ts';
+import * as conditions from '../../conditions/members.ts';
 import { shellWord } from '../../format/command-line.ts';
 import { durationText, rttText } from '../../format/duration.ts';
 import { plural } from '../../format/units.ts';
-import { detourText } from '../../json/member-marks.ts';
 import type { StatusSource } from '../../source.ts';
 import { zoneOf } from '../../zone.ts';
 import { addressAt, areInARow, type Episode, type StateEvent } from '../episode.ts';
@@ -23,22 +23,23 @@ import {
 	SLOW_PART,
 } from './likely.ts';
 
-export const cutPath: Rule = ({ state, member }) => {
-	if (state !== 'alive' || !member.cutPath) return undefined;
-	const text = `It is alive, but the path between this node and it is cut: ${detourText(member.cutPath.helper)}.`;
-	return conclusion('path', text, [
-		{ command: `longbow-mesh doctor --peer ${shellWord(member.name)}`, about: 'test the path over UDP and TCP' },
-		{ command: 'nft list ruleset', about: 'on both hosts: look for a rule that drops packets of the other' },
-	]);
+export const cutPath: Rule = ({ state, member }, source) => {
+	const cut = state === 'alive' && member.cutPath && conditions.pathCut(source, [member]);
+	return cut ? conclusion('path', `It is alive, but its path is cut: ${cut.cause}.`, testPath(member)) : undefined;
 };
 
-export const degraded: Rule = ({ state, member }) => {
-	if (state !== 'alive' || !member.degraded) return undefined;
-	const text = 'It is degraded: it reports far more packet loss than other members, so requests are routed to those.';
-	return conclusion('packets-lost', text, [
-		{ command: 'ip -s link', about: 'on its host: look for dropped packets and errors' },
-	]);
-};
+function testPath({ name, address }: Member): NextStep[] {
+	return [
+		{ command: `longbow-mesh doctor --peer ${shellWord(name)}`, about: 'test the path over UDP and TCP' },
+		{ command: 'nft list ruleset', about: conditions.pathAdvice(address.host) },
+	];
+}
+
+export function degraded({ member }: Pick<Episode, 'member'>): Likely | undefined {
+	const lossy = conditions.degraded([member]);
+	const next = lossy && [{ command: 'ip -s link', about: lossy.advice }];
+	return lossy && conclusion('packets-lost', `It is degraded: ${lossy.cause}.`, next);
+}
 
 export const udpBlocked: Rule = (episode) => {
 	const { probes, member, recovered } = episode;
@@ -212,7 +213,7 @@ export const path: Rule = (episode, source) => {
 		const orLoss = isCut ? '' : ' That path has packet loss, or was just cut.';
 		const text = `Likely cause: the network path from this node to it, or back. ${list(ackers)} reached it.${stays}${orLoss}`;
 		const past = `the network path between this node and it likely ${isCut ? 'was cut' : 'lost packets'}`;
-		return { ...conclusion('path', text, [inspect(episode)]), past };
+		return { ...conclusion('path', text, isCut ? testPath(member) : [inspect(episode)]), past };
 	}
 	const [accuser] = accusers;
 	if (state !== 'suspect' || accuser === undefined || accusers.length > 1 || accuser === self) return undefined;

@@ -1,29 +1,15 @@
-// Decides what is wrong for the service on a node. The headline and the commands all show this one list.
+// What is wrong for the service on a node: its isolation, its jobs and its messages.
 
 import { formatAddress } from '../../swim/index.ts';
 import { label } from '../format/label.ts';
 import { countText, plural } from '../format/units.ts';
 import type { JobStatus } from '../job-status.ts';
 import type { MessagesStatus } from '../messages-status.ts';
+import { libraryTitle } from '../service/library-topics.ts';
+import { standInText } from '../service/runs.ts';
 import type { StatusSource } from '../source.ts';
 import { displacingConflict } from '../why/causes/self.ts';
-import { libraryTitle } from './library-topics.ts';
-import { standInText } from './runs.ts';
-
-/** A problem that the states of the members do not show. Its texts are clauses that are safe to print. */
-export interface ServiceCondition {
-	/** `messages-lost` also reports an overload or timeouts, so it can occur twice. Later versions can add values. */
-	readonly code: 'isolated' | 'job-down' | 'topic-stalled' | 'messages-lost';
-	/** Only with `isolated`: the name of this node or another member, if it is cut off by a wrong advertised address. */
-	readonly unreachable?: string;
-	/** Such as `2 jobs do not run`. */
-	readonly title: string;
-	/** The cause; of the oldest case, if there are several. */
-	readonly cause: string;
-	readonly advice: string;
-	/** When it began, or for `messages-lost` when it last occurred; in milliseconds since 1970. */
-	readonly at: number;
-}
+import type { Condition, ServiceCondition } from './condition.ts';
 
 /** A loss is reported for this long, as by the alert `LongbowMessagesLost`. */
 const LOSS_MS = 300_000;
@@ -31,7 +17,7 @@ const LOSS_MS = 300_000;
 const NAME_MAX = 32;
 
 /** Causes come before their effects. Pass `jobs` if you have read them, because that is expensive for many. */
-export function conditionsOf(source: StatusSource, jobs: StatusSource['jobs'] = source.jobs): ServiceCondition[] {
+export function serviceConditions(source: StatusSource, jobs: StatusSource['jobs'] = source.jobs): ServiceCondition[] {
 	const { messages } = source;
 	const stalled = topicStalled(source, messages);
 	const found = [
@@ -39,7 +25,7 @@ export function conditionsOf(source: StatusSource, jobs: StatusSource['jobs'] = 
 		unreachable(source),
 		jobDown(jobs ?? []),
 		stalled,
-		overloaded(source, messages) ?? timedOut(source, messages),
+		unanswered(source, messages),
 		stalled ? undefined : lost(source, messages),
 	];
 	return found.filter((condition) => condition !== undefined);
@@ -47,7 +33,7 @@ export function conditionsOf(source: StatusSource, jobs: StatusSource['jobs'] = 
 
 /** The condition that keeps this node, or the member with this name, out of the cluster. */
 export function isolationOf(source: StatusSource, name: string = source.config.name): ServiceCondition | undefined {
-	return conditionsOf(source, []).find(
+	return serviceConditions(source, []).find(
 		({ code, unreachable = source.config.name }) => code === 'isolated' && unreachable === name,
 	);
 }
@@ -86,6 +72,7 @@ function jobDown(jobs: readonly JobStatus[]): ServiceCondition | undefined {
 	const cause = `the job ${label(key, NAME_MAX)} ${problem}: ${label(failure?.error ?? detail ?? '')}`;
 	return {
 		code: 'job-down',
+		...(failure && { member: failure.member }),
 		title:
 			idle.length > 0
 				? plural(down.length, 'job does not run', 'jobs do not run')
@@ -125,6 +112,7 @@ function topicStalled(source: StatusSource, messages: MessagesStatus | undefined
 	const { topic, since, running } = topics.reduce((a, b) => (b.since < a.since ? b : a));
 	return {
 		code: 'topic-stalled',
+		member: source.config.name,
 		title: plural(topics.length, 'topic is stalled', 'topics are stalled'),
 		cause: `the messages of ${topicText(topic)} are dropped: ${countText(running)} calls of its subscribers have not finished`,
 		advice: FIX_THE_SUBSCRIBER,
@@ -132,40 +120,39 @@ function topicStalled(source: StatusSource, messages: MessagesStatus | undefined
 	};
 }
 
+export function topicSlow({ messages, config }: StatusSource): Condition | undefined {
+	const topics = messages?.slowTopics ?? [];
+	if (!topics[0] || messages?.stalledTopics[0]) return undefined;
+	return {
+		code: 'topic-slow',
+		warning: true,
+		member: config.name,
+		title: plural(topics.length, 'topic is slow', 'topics are slow'),
+		cause: `the messages of ${topicText(topics[0].topic)} wait`,
+		advice: 'make its subscribers faster, or send less',
+	};
+}
+
 export const OVERLOAD_ADVICE =
 	'make the handler faster, or add members; see docs/troubleshooting.md#a-member-is-overloaded';
 export const TIMEOUTS_ADVICE = 'check what the handler waits for; see docs/troubleshooting.md#requests-time-out';
 
-/** Like `timedOut`, it has no code of its own, because scripts rely on the documented set of codes. */
-function overloaded(source: StatusSource, messages: MessagesStatus | undefined): ServiceCondition | undefined {
-	const cases = messages?.timeouts?.filter(({ refused }) => refused > 0) ?? [];
-	const [oldest] = cases;
-	if (!oldest) return undefined;
-	const members = new Set(cases.map((each) => each.member)).size;
-	return {
-		code: 'messages-lost',
-		title:
-			members === 1
-				? `${label(oldest.member, NAME_MAX)} is overloaded`
-				: `${countText(members)} members are overloaded`,
-		cause: `the handler of ${topicText(oldest.topic)} on ${label(oldest.member)} has refused ${plural(oldest.refused, 'request')}`,
-		advice: OVERLOAD_ADVICE,
-		at: source.wallMs(oldest.at),
-	};
-}
-
-function timedOut(source: StatusSource, messages: MessagesStatus | undefined): ServiceCondition | undefined {
-	const cases = messages?.timeouts ?? [];
-	const [oldest] = cases;
-	if (!oldest) return undefined;
-	const members = new Set(cases.map((each) => each.member)).size;
-	return {
-		code: 'messages-lost',
-		title: `requests to ${members === 1 ? label(oldest.member, NAME_MAX) : plural(members, 'member')} time out`,
-		cause: `most requests for ${topicText(oldest.topic)} get no reply from ${label(oldest.member)} in time`,
-		advice: TIMEOUTS_ADVICE,
-		at: source.wallMs(oldest.at),
-	};
+/** Refusals, or else timeouts. They have no code of their own, because scripts rely on the documented set of codes. */
+function unanswered(source: StatusSource, messages: MessagesStatus | undefined): ServiceCondition | undefined {
+	const all = messages?.timeouts ?? [];
+	const refusing = all.filter(({ refused }) => refused > 0);
+	const cases = refusing.length > 0 ? refusing : all;
+	if (!cases[0]) return undefined;
+	const { member, topic, refused, at } = cases[0];
+	const count = new Set(cases.map((each) => each.member)).size;
+	const who = count === 1 ? label(member, NAME_MAX) : plural(count, 'member');
+	const found = { code: 'messages-lost', warning: true, member, at: source.wallMs(at) } as const;
+	if (refused > 0) {
+		const cause = `the handler of ${topicText(topic)} on ${label(member)} has refused ${plural(refused, 'request')}`;
+		return { ...found, title: `${who} ${count === 1 ? 'is' : 'are'} overloaded`, cause, advice: OVERLOAD_ADVICE };
+	}
+	const cause = `most requests for ${topicText(topic)} get no reply from ${label(member)} in time`;
+	return { ...found, title: `requests to ${who} time out`, cause, advice: TIMEOUTS_ADVICE };
 }
 
 type Loss = NonNullable<MessagesStatus['lastLoss']>;
@@ -185,6 +172,7 @@ function lost(source: StatusSource, messages: MessagesStatus | undefined): Servi
 	const member = loss.member === null ? '' : ` ${loss.direction === 'outgoing' ? 'to' : 'from'} ${label(loss.member)}`;
 	return {
 		code: 'messages-lost',
+		warning: true,
 		title: 'messages were lost',
 		cause: `messages${topic}${member} were dropped: ${cause}`,
 		advice,

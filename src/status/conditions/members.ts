@@ -1,0 +1,72 @@
+// What is wrong with members that are alive. Each condition counts all such members, and describes the worst one.
+
+import type { Member } from '../../swim/index.ts';
+import { label } from '../format/label.ts';
+import { plural } from '../format/units.ts';
+import { checkFailureOf, checkFailureText } from '../json/health-check.ts';
+import { MARKS } from '../live/probe-mark.ts';
+import type { StatusSource } from '../source.ts';
+import type { Condition } from './condition.ts';
+
+/** Another member that has just started has no result yet, which is part of every rollout. */
+export function failsItsCheck({ name, state, tags }: Member, { config }: StatusSource): boolean {
+	const failure = state === 'alive' ? checkFailureOf(tags) : undefined;
+	return failure !== undefined && (failure !== 'pending' || name === config.name);
+}
+
+export function healthCheck(source: StatusSource, members: readonly Member[]): Condition | undefined {
+	const failing = members.filter((member) => failsItsCheck(member, source));
+	const own = failing.find(({ name }) => name === source.config.name);
+	const worst = own ?? failing[0];
+	const failure = worst && checkFailureOf(worst.tags);
+	if (!failure) return undefined;
+	return {
+		code: 'health-check',
+		...((!own || failure === 'pending') && { warning: true }),
+		member: worst.name,
+		title: plural(failing.length, 'health check fails', 'health checks fail'),
+		cause: `${label(worst.name)} owns no keys while the check of its service fails (${checkFailureText(failure)})`,
+		advice: "check that the service runs and answers; its agent's log names the last error",
+	};
+}
+
+/** Only messages set `cutPath`. Without them, a cut shows as a series of probes that needed a helper. */
+const INDIRECT_PROBES = MARKS.helper.repeat(8);
+
+export function isBehindCut({ name, state, cutPath }: Member, { history }: StatusSource): boolean {
+	return state === 'alive' && Boolean(cutPath ?? history.probesOf(name)?.marks.endsWith(INDIRECT_PROBES));
+}
+
+export function pathCut(source: StatusSource, members: readonly Member[]): Condition | undefined {
+	const cut = members.filter((member) => isBehindCut(member, source));
+	const withoutDetour = cut.find(({ cutPath }) => cutPath && !cutPath.helper);
+	const worst = withoutDetour ?? cut[0];
+	if (!worst) return undefined;
+	const helper = worst.cutPath?.helper;
+	const effect = helper ? `messages take a detour through ${label(helper)}` : 'other members reach it';
+	return {
+		code: 'path-cut',
+		...(!withoutDetour && { warning: true }),
+		member: worst.name,
+		title: plural(cut.length, 'path is cut', 'paths are cut'),
+		cause: `${label(worst.name)} does not answer this node directly; ${withoutDetour ? 'there is no detour, so messages fail' : effect}`,
+		advice: pathAdvice(worst.address.host),
+	};
+}
+
+export function pathAdvice(host: string): string {
+	return `check routes and firewalls between this host and ${host}, in both directions`;
+}
+
+export function degraded(members: readonly Member[]): Condition | undefined {
+	const lossy = members.filter((member) => member.state === 'alive' && member.degraded);
+	if (!lossy[0]) return undefined;
+	return {
+		code: 'degraded',
+		warning: true,
+		member: lossy[0].name,
+		title: plural(lossy.length, 'is degraded', 'are degraded'),
+		cause: `${label(lossy[0].name)} loses many packets, so requests are routed to other members`,
+		advice: 'look for dropped packets and errors on its host',
+	};
+}
