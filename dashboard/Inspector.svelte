@@ -23,7 +23,8 @@ const self = $derived(dashboard.snapshot?.node.name ?? '');
 const state = $derived(member ? STATE_NAMES[member.Status]! : undefined);
 const stateWords = $derived(member && stateText(member));
 const stalls = $derived(dashboard.snapshot?.health.overloaded && dashboard.snapshot.health.stalls);
-const condition = $derived(dashboard.snapshot?.conditions?.[0]?.code);
+const conditions = $derived([dashboard.snapshot?.conditions ?? [], dashboard.snapshot?.otherConditions ?? []].flat());
+const condition = $derived(conditions.map(({ code, member }) => `${code} ${member}`).join());
 const localKey = $derived([dashboard.snapshot?.node.startedAt, stalls, condition, dashboard.verdict.kind].join(' '));
 // Reload the explanation when the selection, the member's state or the situation of the local node changes.
 const reloadKey = $derived(
