@@ -1,16 +1,15 @@
 <!-- Find a member by a part of its name, address, zone or tags; Enter or a click selects it. -->
 <script lang="ts">
-import { worstFirst } from '../src/status/index.ts';
 import { STATE_NAMES } from '../src/swim/index.ts';
 import Glyph from './Glyph.svelte';
 import { dashboard } from './state/dashboard.svelte.ts';
-import { matching } from './state/matching.ts';
+import { bestMatches } from './state/matching.ts';
 
 const SHOWN = 8;
 let text = $state.raw('');
 let open = $state.raw(false);
 let at = $state.raw(0);
-const found = $derived(text === '' ? [] : matching(dashboard.snapshot?.members ?? [], text).sort(worstFirst));
+const found = $derived(text === '' ? [] : bestMatches(dashboard.snapshot?.members ?? [], text));
 const shown = $derived(found.slice(0, SHOWN));
 const active = $derived(Math.min(at, shown.length - 1));
 
@@ -143,9 +142,7 @@ kbd {
 }
 
 .found div .mono {
-	overflow: hidden;
-	text-overflow: ellipsis;
-	white-space: nowrap;
+	overflow-wrap: anywhere;
 }
 
 .found div .muted {

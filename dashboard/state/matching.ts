@@ -2,6 +2,7 @@
 
 import type { LiveMember } from '../../src/status/index.ts';
 import { STATE_NAMES } from '../../src/swim/index.ts';
+import { sorted } from './table.ts';
 
 export function matching(members: readonly LiveMember[], text: string): LiveMember[] {
 	const words = text.toLowerCase().split(/\s+/).filter(Boolean);
@@ -10,6 +11,16 @@ export function matching(members: readonly LiveMember[], text: string): LiveMemb
 		const all = wordsOf(member);
 		return words.every((word) => all.includes(word));
 	});
+}
+
+/** The matches, best first: the member with exactly this name or address, then problems. */
+export function bestMatches(members: readonly LiveMember[], text: string): LiveMember[] {
+	const exact = text.trim();
+	const rank = ({ ID, Addr }: LiveMember): number => {
+		if (ID === exact) return 0;
+		return ID.toLowerCase() === exact.toLowerCase() || `${Addr}:`.startsWith(`${exact}:`) ? 1 : 2;
+	};
+	return sorted(matching(members, text)).sort((a, b) => rank(a) - rank(b));
 }
 
 const known = new WeakMap<LiveMember, string>();

@@ -15,11 +15,11 @@ const members = [
 describe('the table', () => {
 	it.each<[Column, string]>([
 		['name', 'n-1 n-2 n-9 n-10'],
-		['state', 'n-1 n-2 n-10 n-9'],
+		['state', 'n-1 n-2 n-9 n-10'],
 		['address', 'n-1 n-2 n-9 n-10'],
 		['zone', 'n-2 n-9 n-1 n-10'],
 		['rtt', 'n-2 n-10 n-1 n-9'],
-		['share', 'n-9 n-10 n-1 n-2'],
+		['share', 'n-1 n-2 n-10 n-9'],
 	])('sorts by %s', (column, order) => {
 		expect(
 			sorted(members, column, false)

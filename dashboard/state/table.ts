@@ -1,6 +1,7 @@
 // The table of members: its columns, and how each of them sorts.
 
 import { type LiveMember, worstFirst } from '../../src/status/index.ts';
+import { State } from '../../src/swim/index.ts';
 import { byName } from '../draw/index.ts';
 
 export type Column = 'name' | 'state' | 'address' | 'zone' | 'rtt' | 'seen' | 'share' | 'tags';
@@ -24,16 +25,17 @@ const tags = ({ Tags }: LiveMember): string => Object.entries(Tags).join(' ');
 
 const ORDERS: Readonly<Record<Column, Order>> = {
 	name: (a, b) => byName(a.ID, b.ID),
-	state: worstFirst,
+	state: (a, b) => (a.Status === State.alive && b.Status === State.alive ? 0 : worstFirst(a, b)),
 	address: (a, b) => byName(a.Addr, b.Addr),
 	zone: (a, b) => byName(a.zone ?? '\uffff', b.zone ?? '\uffff'),
 	rtt: (a, b) => compare(known(a.rttMs), known(b.rttMs)),
 	seen: (a, b) => compare(-(a.seenAt ?? 0), -(b.seenAt ?? 0)),
-	share: (a, b) => compare(b.share, a.share),
+	share: (a, b) => compare(a.share, b.share),
 	tags: (a, b) => byName(tags(a), tags(b)),
 };
 
-export function sorted(members: readonly LiveMember[], column: Column, down: boolean): LiveMember[] {
+/** By default problems come first. Equal members are sorted by name, with numbers in numeric order. */
+export function sorted(members: readonly LiveMember[], column: Column = 'state', down = false): LiveMember[] {
 	const order = ORDERS[column];
 	const sign = down ? -1 : 1;
 	return members.toSorted((a, b) => sign * order(a, b) || byName(a.ID, b.ID));
