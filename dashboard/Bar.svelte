@@ -4,7 +4,7 @@ import Find from './Find.svelte';
 import Live from './Live.svelte';
 import Mark from './Mark.svelte';
 import { dashboard } from './state/dashboard.svelte.ts';
-import { HOME, routeHash, VIEWS } from './state/route.ts';
+import { routeHash, routeTo, VIEWS } from './state/route.ts';
 import { capital } from './state/words.ts';
 
 const { settings } = dashboard;
@@ -13,8 +13,7 @@ const cluster = $derived(dashboard.snapshot?.node.cluster ?? '');
 const views = $derived(VIEWS.filter((view) => view !== 'service' || dashboard.snapshot?.service));
 
 function address(view: (typeof VIEWS)[number]): string {
-	const { member, range } = dashboard.route;
-	return routeHash({ ...HOME, view, range, ...(member === undefined ? {} : { member }) });
+	return routeHash(routeTo(view, dashboard.route));
 }
 </script>
 

@@ -1,12 +1,14 @@
 <!-- The Events view: the node's event log, newest first, filtered by member, kind and text. -->
 <script lang="ts">
+import { untrack } from 'svelte';
 import type { EventObject } from '../src/status/index.ts';
 import Choice from './Choice.svelte';
 import EventRow, { rowHeight } from './EventRow.svelte';
 import Inspector from './Inspector.svelte';
 import ListHead from './ListHead.svelte';
 import { dashboard } from './state/dashboard.svelte.ts';
-import { eventMatches, isVerdict } from './state/events.ts';
+import { isVerdict, linkedEvent, matchingEvents } from './state/events.ts';
+import type { Route } from './state/route.ts';
 
 const OPTIONS = [
 	['all', 'All'],
@@ -14,28 +16,31 @@ const OPTIONS = [
 	['member', 'Selected member'],
 ] as const;
 const OVERSCAN = 8;
-let kind = $state.raw<'all' | 'verdicts' | 'member'>('all');
 let height = $state.raw(0);
 let scrolled = $state.raw(0);
 let box = $state.raw<HTMLElement | undefined>(undefined);
 const row = $derived(height > 0 ? rowHeight() : 24);
 const events = $derived(dashboard.snapshot?.events ?? []);
-const filter = $derived(dashboard.route.filter);
-const at = $derived(dashboard.route.at);
-const listed = $derived(events.filter(fits).toReversed());
+const { filter, kind, member } = $derived(dashboard.route);
+const found = $derived(matchingEvents(events, dashboard.snapshot?.members ?? [], filter));
+const listed = $derived(found.filter(isOfKind).reverse());
 const first = $derived(Math.max(0, Math.floor(scrolled / row) - OVERSCAN));
 const last = $derived(Math.min(listed.length, Math.ceil((scrolled + height) / row) + OVERSCAN));
-const linked = $derived(at === undefined ? -1 : listed.findIndex((event) => Date.parse(event.at) <= at));
+const linked = $derived(linkedEvent(listed, dashboard.route)?.seq);
 
-function fits(event: EventObject): boolean {
-	if (kind === 'verdicts' && !isVerdict(event)) return false;
-	if (kind === 'member' && event.member !== dashboard.selected) return false;
-	return eventMatches(event, filter);
+function isOfKind(event: EventObject): boolean {
+	return kind === 'member' ? event.member === member : kind === 'all' || isVerdict(event);
 }
 
-// Scroll to the event that the URL links to.
+function choose(kind: Route['kind']): void {
+	dashboard.go({ kind, member: kind === 'member' ? dashboard.selected : member });
+}
+
+// Scroll to the event that the URL links to, but not again when new events move it.
 $effect(() => {
-	if (linked >= 0 && box) box.scrollTop = Math.max(0, linked * row - box.clientHeight / 2);
+	if (linked === undefined || !box) return;
+	const index = untrack(() => listed).findIndex(({ seq }) => seq === linked);
+	box.scrollTop = index * row - box.clientHeight / 2;
 });
 </script>
 
@@ -49,7 +54,7 @@ $effect(() => {
 			all={events.length}
 			fields="member, state, text"
 		>
-			<Choice label="Which events" options={OPTIONS} value={kind} onchange={(value) => (kind = value)} />
+			<Choice label="Which events" options={OPTIONS} value={kind} onchange={choose} />
 			<a class="button" href="./api/v1/events">JSON</a>
 		</ListHead>
 		<div
@@ -62,15 +67,15 @@ $effect(() => {
 			tabindex="-1"
 		>
 			<ol style:padding-top="{first * row}px" style:padding-bottom="{(listed.length - last) * row}px">
-				{#each listed.slice(first, last) as event, index (event.seq)}
-					<li class:linked={first + index === linked}>
+				{#each listed.slice(first, last) as event (event.seq)}
+					<li class:linked={event.seq === linked}>
 						<EventRow {event} />
 						<button
 							type="button"
 							class="moment"
 							aria-label="Link to this event"
 							title="Link to this event"
-							onclick={() => dashboard.go({ at: Date.parse(event.at) })}
+							onclick={() => dashboard.go({ at: Date.parse(event.at), seq: event.seq })}
 						>
 							#
 						</button>

@@ -12,15 +12,12 @@ import { stateText, tripText } from './state/field.ts';
 import { matching } from './state/matching.ts';
 import { COLUMNS, type Column, sorted } from './state/table.ts';
 
-let column = $state.raw<Column>('state');
-let down = $state.raw(false);
+const { filter, sort: column, down } = $derived(dashboard.route);
 const members = $derived(dashboard.snapshot?.members ?? []);
-const filter = $derived(dashboard.route.filter);
 const found = $derived(sorted(matching(members, filter), column, down));
 
 function sort(by: Column): void {
-	down = by === column ? !down : false;
-	column = by;
+	dashboard.go({ sort: by, down: by === column && !down });
 }
 
 function seen({ ID, seenAt, Status, deadAt }: LiveMember): string {

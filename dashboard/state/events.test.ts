@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { clock, type EventObject } from '../../src/status/index.ts';
-import { eventMatches, eventText, isVerdict, latestEvents, statesOf } from './events.ts';
+import { eventText, isVerdict, latestEvents, matchingEvents, statesOf } from './events.ts';
 
 const at = '2026-11-22T14:02:32.004Z';
 const verdict: EventObject = {
@@ -31,7 +31,18 @@ it.each([
 	['suspected', true],
 	['b dead', false],
 ])('filter %j matches the event: %s', (filter, matches) => {
-	expect(eventMatches(verdict, filter)).toBe(matches);
+	expect(matchingEvents([verdict], [], filter)).toEqual(matches ? [verdict] : []);
+});
+
+it.each([
+	['Node-1', ['node-1']],
+	['node-11 suspect', ['node-11']],
+	['node-2', []],
+	['node-', ['node-1', 'node-11', 'node-9']],
+])('lists only the events of a member whose whole name is in the filter %j', (filter, names) => {
+	const reason = 'confirmed by node-11, node-2';
+	const events = ['node-1', 'node-11', 'node-9'].map((member) => ({ ...verdict, member, reason }));
+	expect(matchingEvents(events, [{ ID: 'node-2' }], filter).map(({ member }) => member)).toEqual(names);
 });
 
 it('lists the newest events first and updates only once per second during a burst', () => {

@@ -1,7 +1,8 @@
 // Classifies, formats and filters events for the event lists.
 
-import { type Clock, type EventObject, stateChangeText, type WallMs } from '../../src/status/index.ts';
+import { type Clock, type EventObject, type LiveMember, stateChangeText, type WallMs } from '../../src/status/index.ts';
 import type { MemberState } from '../../src/swim/index.ts';
+import type { Route } from './route.ts';
 import { pageText } from './words.ts';
 
 /** Whether the event is a member state change, as selected by the filter "State changes". */
@@ -55,13 +56,29 @@ export function eventText({ type, from, to, reason = '' }: EventObject, times: C
 	return pageText(reason, times);
 }
 
-/** Whether the event contains every word of the filter. */
-export function eventMatches(event: EventObject, filter: string): boolean {
-	const { member = '', type, from = '', to = '', reason = '' } = event;
-	const text =
-		`${member} ${type} ${from} ${to} ${isVerdict(event) ? stateChangeText(event) : ''} ${reason}`.toLowerCase();
-	return filter
-		.toLowerCase()
-		.split(/\s+/)
-		.every((word) => text.includes(word));
+/**
+ * Returns the events that contain every word of the filter. A word that is the whole name of a member matches only the
+ * events of that member, not those of longer names or those that mention it.
+ */
+export function matchingEvents(
+	events: readonly EventObject[],
+	members: readonly Pick<LiveMember, 'ID'>[],
+	filter: string,
+): EventObject[] {
+	const words = filter.toLowerCase().split(/\s+/);
+	const names = [...members.map(({ ID }) => ID), ...events.map(({ member }) => member)];
+	const named = words.filter((word) => word !== '' && names.some((name) => name?.toLowerCase() === word));
+	return events.filter((event) => {
+		const { member = '', type, from = '', to = '', reason = '' } = event;
+		const text =
+			`${member} ${type} ${from} ${to} ${isVerdict(event) ? stateChangeText(event) : ''} ${reason}`.toLowerCase();
+		return words.every((word) => (named.includes(word) ? member.toLowerCase() === word : text.includes(word)));
+	});
+}
+
+/** The event that a link points to. If it is not listed, the latest one before it. `events` are newest first. */
+export function linkedEvent(events: readonly EventObject[], { at, seq }: Route): EventObject | undefined {
+	if (at === undefined) return undefined;
+	const before = events.filter((event) => Date.parse(event.at) <= at);
+	return before.find((event) => event.seq === seq) ?? before[0];
 }
