@@ -75,7 +75,7 @@ $effect(() => {
 	display: grid;
 	grid-template-rows: 44px minmax(0, 1fr) 26px;
 	height: 100dvh;
-	min-height: 660px;
+	min-height: 640px;
 	background: var(--line);
 	gap: 1px;
 }

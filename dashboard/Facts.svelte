@@ -5,9 +5,10 @@ import { dashboard } from './state/dashboard.svelte.ts';
 import { tripText } from './state/field.ts';
 
 const { member }: { member: LiveMember } = $props();
+const ZONE_TAGS = ['zone', 'topology.kubernetes.io/zone'];
 const tags = $derived(
 	Object.entries(member.Tags)
-		.filter(([tag]) => tag !== 'zone' && tag !== 'topology.kubernetes.io/zone')
+		.filter(([tag, value]) => !ZONE_TAGS.includes(tag) || value !== member.zone)
 		.map(([tag, value]) => `${tag}=${value}`)
 		.join(' '),
 );
@@ -38,7 +39,7 @@ const up = $derived.by(() => {
 	{/if}
 	{#if tags !== ''}
 		<dt>Tags</dt>
-		<dd class="tags" class:wide={member.Status === 0 || tags.length > 20}>{tags}</dd>
+		<dd class:wide={member.Status === 0 || tags.length > 20}>{tags}</dd>
 	{/if}
 </dl>
 
@@ -61,12 +62,7 @@ dd {
 	overflow-wrap: anywhere;
 }
 
-.tags {
-	max-height: 40px;
-	overflow: hidden;
-}
-
-.tags.wide {
+.wide {
 	grid-column: 2 / -1;
 }
 </style>

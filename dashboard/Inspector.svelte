@@ -110,7 +110,7 @@ const count = $derived.by(() => {
 				<p class="muted">{why.error || dashboard.stale ? 'Not available.' : 'Loading…'}</p>
 			{/if}
 		</div>
-		<div class="block last"><CopyLine text={next} /></div>
+		<div class="block"><CopyLine text={next} /></div>
 	{/if}
 </section>
 
@@ -122,6 +122,8 @@ const count = $derived.by(() => {
 	gap: 11px;
 	min-width: 0;
 	min-height: 0;
+	overflow-y: auto;
+	scrollbar-width: thin;
 	padding: 12px 14px;
 	background: var(--panel);
 }
@@ -211,12 +213,5 @@ h3 {
 
 .why {
 	flex: 1;
-	min-height: 0;
-	display: flex;
-	flex-direction: column;
-}
-
-.last {
-	flex: none;
 }
 </style>

@@ -1,53 +1,26 @@
-<!-- A timeline of the evidence, oldest first, with a count of the steps that do not fit. -->
+<!-- A timeline of the evidence, oldest first. -->
 <script lang="ts">
-import { plural } from '../src/status/index.ts';
 import { dashboard } from './state/dashboard.svelte.ts';
-import { fittingSteps, type Step } from './state/why.ts';
+import type { Step } from './state/why.ts';
 
 const { steps }: { steps: readonly Step[] } = $props();
-/** Line height in pixels and approximate characters per line, to estimate the height of a step. */
-const LINE = 17;
-const CHARS = 44;
-const GAP = 6;
-let height = $state.raw(0);
-/** On narrow screens the page scrolls, so all steps are shown. */
-const scrolls = matchMedia('(max-width: 1180px)');
-const heightOf = ({ title, text }: Step): number => GAP + LINE * Math.ceil((title.length + 2 + text.length) / CHARS);
-const narrow = $derived(height === 0 || scrolls.matches);
-const shown = $derived(narrow ? steps : fittingSteps(steps, height - LINE - GAP, heightOf));
-const hidden = $derived(steps.length - shown.length);
 </script>
 
-<div class="room" bind:clientHeight={height}>
-	{#if steps.length === 0}
-		<p class="muted">No recent events for this member.</p>
-	{:else if hidden > 0}
-		<p class="muted hidden">{plural(hidden, 'step')} omitted; see longbow-mesh why.</p>
-	{/if}
-	<ol>
-		{#each shown as step, number (number)}
-			{@const at = step.mark === 'now' ? dashboard.now : step.at}
-			<li data-mark={step.mark}>
-				<time class="mono" datetime={new Date(at).toISOString()}>{dashboard.times.milli(at)}</time>
-				<i aria-hidden="true"></i>
-				<p><span class="title" class:strong={step.strong}>{step.title}{step.text && ':'}</span> {step.text}</p>
-			</li>
-		{/each}
-	</ol>
-</div>
+<ol>
+	{#each steps as step, number (number)}
+		{@const at = step.mark === 'now' ? dashboard.now : step.at}
+		<li data-mark={step.mark}>
+			<time class="mono" datetime={new Date(at).toISOString()}>{dashboard.times.milli(at)}</time>
+			<i aria-hidden="true"></i>
+			<p><span class="title" class:strong={step.strong}>{step.title}{step.text && ':'}</span> {step.text}</p>
+		</li>
+	{/each}
+</ol>
+{#if steps.length === 0}
+	<p class="muted">No recent events for this member.</p>
+{/if}
 
 <style>
-.room {
-	flex: 1;
-	min-height: 0;
-	overflow: hidden;
-}
-
-.hidden {
-	margin-bottom: 6px;
-	line-height: 17px;
-}
-
 li {
 	display: grid;
 	grid-template-columns: 92px 14px minmax(0, 1fr);

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { clock, type WhyDocument } from '../../src/status/index.ts';
-import { fittingSteps, pathsOf, stepsOf } from './why.ts';
+import { pathsOf, stepsOf } from './why.ts';
 
 const at = (second: string): string => `2026-11-22T14:02:${second}Z`;
 const why: WhyDocument = {
@@ -41,20 +41,6 @@ describe('inspector evidence', () => {
 			['now', 'Now', '', true],
 			['dead', 'Dead', 'unless it refutes', false],
 		]);
-	});
-
-	it('drops minor steps before state changes when space is short', () => {
-		expect(fittingSteps(steps, 60, () => 20).map(({ title }) => title)).toEqual(['Suspected', 'Now', 'Dead']);
-		expect(fittingSteps(steps, 40, () => 20).map(({ title }) => title)).toEqual(['Suspected', 'Now']);
-		expect(fittingSteps(steps, 500, () => 20)).toEqual(steps);
-	});
-
-	it('shows the latest state changes without gaps, including recoveries', () => {
-		const kinds = ['dead', 'alive', 'suspect', 'alive', 'left', 'alive', 'suspect'] as const;
-		const timeline = kinds.map((kind, index) => ({ at: at(`1${index}`), kind, by: null, title: kind, text: '' }));
-		const changes = stepsOf({ ...why, timeline }, clock(true));
-		expect(fittingSteps(changes, 80, () => 20)).toEqual(changes.slice(-4));
-		expect(fittingSteps(changes, 80, ({ mark }) => (mark === 'left' ? 60 : 20))).toEqual(changes.slice(-2));
 	});
 
 	it('describes the failed probe and marks unresponsive helpers', () => {

@@ -42,28 +42,6 @@ export function stepsOf({ timeline }: WhyDocument, times: Clock): Step[] {
 	}));
 }
 
-/**
- * Selects the steps that fit in `room` pixels, preferring emphasized steps, then recent ones. It stops at the first step
- * that does not fit, because a gap between state changes would show a sequence that did not happen.
- */
-export function fittingSteps(steps: readonly Step[], room: number, heightOf: (step: Step) => number): readonly Step[] {
-	const late = steps.toReversed();
-	const kept = new Set<Step>();
-	let left = room;
-	for (const step of late.toSorted((a, b) => rank(a) - rank(b))) {
-		const height = heightOf(step);
-		if (height > left) break;
-		left -= height;
-		kept.add(step);
-	}
-	return steps.filter((step) => kept.has(step));
-}
-
-function rank({ mark, strong }: Step): number {
-	if (strong) return 0;
-	return mark === 'fact' || mark === 'alive' ? 2 : 1;
-}
-
 /** Returns the diagram data of the failed probe, if there is one. */
 export function pathsOf({ member, state, probe }: WhyDocument): ProbePaths | undefined {
 	if (!probe) return undefined;

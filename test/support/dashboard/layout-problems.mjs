@@ -37,6 +37,8 @@ export function layoutProblems(mayScroll) {
 		for (let box = parent; box && box !== document.body; box = box.parentElement) {
 			const style = getComputedStyle(box);
 			if (style.overflowX === 'visible' && style.overflowY === 'visible') continue;
+			// The user can scroll to the rest of a box, so the boxes around it do not cut its text.
+			if (style.overflowY === 'auto' && box.scrollWidth <= box.clientWidth) break;
 			const edge = box.getBoundingClientRect();
 			for (const line of lines) {
 				const whollyOut = line.top >= edge.bottom - 1 || line.left >= edge.right - 1;
