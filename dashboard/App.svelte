@@ -22,6 +22,10 @@ const playback = $derived(dashboard.snapshot?.playback);
 const title = $derived(plainText(dashboard.verdict.line));
 
 $effect(() => dashboard.start());
+$effect(() => {
+	void view;
+	scrollTo(0, 0);
+});
 // Setting the title costs as much as drawing a panel, so defer it. Use a timer, which also fires in hidden tabs.
 $effect(() => {
 	const text = `${title} longbow-mesh`;
@@ -39,7 +43,7 @@ $effect(() => {
 	{#if playback}
 		<Transport {playback} />
 	{/if}
-	<main id="main">
+	<main id="main" tabindex="-1">
 		<Verdict />
 		{#if !dashboard.snapshot && view !== 'doctor'}
 			<p class="muted loading">Loading…</p>
@@ -99,6 +103,7 @@ main {
 	grid-template-rows: minmax(82px, max-content) minmax(0, 1fr);
 	gap: 1px;
 	min-height: 0;
+	outline: none;
 }
 
 .note {
@@ -122,11 +127,11 @@ main {
 	.app {
 		height: auto;
 		min-height: 100dvh;
-		grid-template-rows: 44px 1fr auto;
+		grid-template-rows: minmax(44px, max-content) 1fr auto;
 	}
 
 	.played {
-		grid-template-rows: 44px auto 1fr auto;
+		grid-template-rows: minmax(44px, max-content) auto 1fr auto;
 	}
 
 	main {

@@ -148,12 +148,6 @@ nav a:focus-visible,
 	stroke: none;
 }
 
-@media (max-width: 1180px) {
-	header {
-		flex-wrap: nowrap;
-	}
-}
-
 @media (max-width: 900px) {
 	.cluster {
 		display: none;
@@ -161,8 +155,17 @@ nav a:focus-visible,
 }
 
 @media (max-width: 640px) {
+	header {
+		flex-wrap: wrap;
+		row-gap: 0;
+	}
+
 	.name:not(:has(+ .cluster)) {
 		margin-right: auto;
+	}
+
+	.name {
+		height: 44px;
 	}
 
 	.name b {
@@ -171,6 +174,7 @@ nav a:focus-visible,
 
 	.cluster {
 		display: block;
+		flex: 1;
 		color: var(--ink);
 		font-weight: 600;
 		margin-right: auto;

@@ -3,6 +3,7 @@
 import { STATE_NAMES } from '../src/swim/index.ts';
 import Glyph from './Glyph.svelte';
 import { dashboard } from './state/dashboard.svelte.ts';
+import { focus } from './state/focus.ts';
 import { bestMatches } from './state/matching.ts';
 
 const SHOWN = 8;
@@ -18,7 +19,7 @@ function choose(name: string | undefined): void {
 	dashboard.select(name);
 	text = '';
 	open = false;
-	(document.activeElement as HTMLElement | null)?.blur();
+	focus('#inspected');
 }
 
 function oninput(event: { readonly currentTarget: HTMLInputElement }): void {
@@ -156,9 +157,23 @@ kbd {
 }
 
 @media (max-width: 640px) {
-	/* The Members view has its own filter. */
 	.find {
+		flex-basis: 100%;
+		order: 1;
+		margin-bottom: 8px;
+	}
+
+	input[type="text"] {
+		height: 32px;
+	}
+
+	kbd {
 		display: none;
+	}
+
+	.found {
+		top: 36px;
+		width: 100%;
 	}
 }
 </style>

@@ -7,7 +7,11 @@ import { KEY_HELP } from './state/keys.ts';
 const { commands }: { commands: Commands } = $props();
 const { settings } = dashboard;
 let dialog: HTMLDialogElement;
-$effect(() => dialog.showModal());
+$effect(() => {
+	const opener = document.activeElement as HTMLElement | null;
+	dialog.showModal();
+	return () => opener?.focus();
+});
 </script>
 
 <dialog bind:this={dialog} aria-labelledby="help-title" onclose={() => (commands.helpOpen = false)}>

@@ -65,7 +65,7 @@ const count = $derived.by(() => {
 			<Glyph {state} size={18} />
 		{/if}
 		<div class="who">
-			<h2 id="inspected">{name ?? 'No member is selected'}</h2>
+			<h2 id="inspected" tabindex="-1">{name ?? 'No member is selected'}</h2>
 			<p class="{state}">
 				{stateWords ?? (name === undefined ? '' : 'not known here')}{name === self && name !== undefined
 					? ', this node'
@@ -147,7 +147,6 @@ h2 {
 	font-size: 20px;
 	font-weight: 600;
 	line-height: 24px;
-	overflow-wrap: anywhere;
 }
 
 .who p {

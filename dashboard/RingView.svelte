@@ -83,7 +83,7 @@ $effect(() => {
 				</li>
 			{/each}
 		</ol>
-		<div class="head"><h2>{takeoverTitle}</h2></div>
+		<div class="head"><h2 id="inspected" tabindex="-1">{takeoverTitle}</h2></div>
 		{#if !member || !owns(member)}
 			<p class="muted">{member ? 'It owns no keys.' : 'Select a member.'}</p>
 		{:else if model.uncertainty}

@@ -1,6 +1,7 @@
 // Executes keyboard shortcuts.
 
 import type { Dashboard } from './dashboard.svelte.ts';
+import { focus, keepFocus } from './focus.ts';
 import { type Action, Keyboard } from './keys.ts';
 import { stepRange } from './route.ts';
 
@@ -19,8 +20,9 @@ export class Commands {
 	}
 
 	press(event: KeyboardEvent): void {
-		if (event.defaultPrevented) return;
 		const target = event.target instanceof HTMLElement ? event.target : undefined;
+		if (target) keepFocus(target);
+		if (event.defaultPrevented) return;
 		const typing = target?.matches('input, textarea, select, [contenteditable]') ?? false;
 		// Let Space activate the focused control.
 		if (event.key === ' ' && target?.matches('button, a, summary')) return;
@@ -49,7 +51,7 @@ export class Commands {
 				break;
 			case 'why':
 				if (page.route.view !== 'overview') page.show('overview');
-				focusNextFrame('#why');
+				focus('#why');
 				break;
 			case 'pause':
 				page.togglePause();
@@ -86,7 +88,7 @@ export class Commands {
 
 	#copyLink(): void {
 		const page = this.#dashboard;
-		if (page.selected !== undefined) page.select(page.selected);
+		page.go({ member: page.selected });
 		copyText(location.href).then(
 			() => this.notify('Link copied'),
 			() => this.notify('Clipboard access was denied.'),
@@ -98,11 +100,11 @@ export class Commands {
 		const page = this.#dashboard;
 		if (this.helpOpen) this.helpOpen = false;
 		else if (document.activeElement instanceof HTMLInputElement) {
-			document.activeElement.blur();
+			focus('#main');
 			page.go({ filter: '' });
 		} else if (page.zoom) page.zoom = undefined;
 		else if (page.route.filter !== '') page.go({ filter: '' });
-		else if (page.route.member !== undefined) page.select(undefined);
+		else if (page.route.member !== undefined) page.go({ member: undefined });
 		else page.show('overview');
 	}
 }
@@ -119,13 +121,4 @@ export async function copyText(text: string): Promise<void> {
 	const copied = document.execCommand('copy');
 	area.remove();
 	if (!copied) throw new Error('Clipboard access was denied.');
-}
-
-function focus(selector: string): void {
-	document.querySelector<HTMLElement>(selector)?.focus();
-}
-
-/** Focuses the element on the next frame, after its view has rendered. */
-function focusNextFrame(selector: string): void {
-	requestAnimationFrame(() => focus(selector));
 }
