@@ -1,14 +1,22 @@
 <!-- The Doctor view: runs the checks of `longbow-mesh doctor` in the agent and shows the results. -->
+<script lang="ts" module>
+import type { DoctorReport } from './state/doctor.ts';
+import { Resource } from './state/resource.svelte.ts';
+
+/** The report stays while the user visits other views. */
+const report = new Resource<DoctorReport>();
+let ranAt = $state.raw(0);
+</script>
+
 <script lang="ts">
 import { doctorSummary, splitAdvice } from '../src/status/index.ts';
 import CopyLine from './CopyLine.svelte';
 import Glyph from './Glyph.svelte';
 import { dashboard } from './state/dashboard.svelte.ts';
-import { type DoctorReport, glyphOf } from './state/doctor.ts';
-import { Resource } from './state/resource.svelte.ts';
+import { glyphOf } from './state/doctor.ts';
 import { pageText } from './state/words.ts';
 
-const report = new Resource<DoctorReport>();
+const time = $derived(dashboard.times.second(ranAt));
 const words = (text: string): string => pageText(text, dashboard.times);
 const worst = $derived([...(report.data?.checks ?? [])].sort((a, b) => rank(a.result) - rank(b.result)));
 
@@ -17,6 +25,9 @@ function rank(result: string): number {
 }
 
 function run(): void {
+	if (report.busy) return;
+	report.clear();
+	ranAt = dashboard.nodeTime();
 	void report.load('./api/v1/doctor');
 }
 </script>
@@ -25,17 +36,17 @@ function run(): void {
 	<div class="head">
 		<h2 id="doctor-title">Doctor</h2>
 		<span class="muted">runs inside the agent, ten seconds at most, changes nothing</span>
-		<button type="button" class="button" disabled={report.busy} onclick={run}>
+		<button type="button" class="button" aria-disabled={report.busy} onclick={run}>
 			{report.busy ? 'Running…' : 'Run'}
 		</button>
 	</div>
 	<p class="summary" aria-live="polite">
 		{#if report.error}
-			The checks could not be run: {report.error}
+			The checks could not be run at {time}. {report.error}
 		{:else if report.busy}
 			Checking {dashboard.snapshot?.node.name ?? 'the agent'}…
 		{:else if report.data}
-			{doctorSummary(report.data.checks)}
+			{doctorSummary(report.data.checks)} <span class="muted">Checked at {time}.</span>
 		{:else}
 			No results yet. Select Run to check {dashboard.snapshot?.node.name ?? 'the agent'}.
 		{/if}

@@ -1,5 +1,6 @@
 <!-- Shows the state, likely cause and evidence for the selected member (by default, the most urgent problem). -->
 <script lang="ts">
+import { untrack } from 'svelte';
 import { ageText, leftText, shellWord, type WhyDocument } from '../src/status/index.ts';
 import { STATE_NAMES } from '../src/swim/index.ts';
 import CopyLine from './CopyLine.svelte';
@@ -11,12 +12,11 @@ import { dashboard } from './state/dashboard.svelte.ts';
 import { stateText } from './state/field.ts';
 import { original } from './state/names.ts';
 import { Resource } from './state/resource.svelte.ts';
-import { pathsOf, stepsOf } from './state/why.ts';
+import { isLater, pathsOf, stepsOf } from './state/why.ts';
 import { pageText } from './state/words.ts';
 import Why from './Why.svelte';
 
 const why = new Resource<WhyDocument>();
-const REFRESH_MS = 2_000;
 const name = $derived(dashboard.selected);
 const member = $derived(dashboard.selectedMember);
 const self = $derived(dashboard.snapshot?.node.name ?? '');
@@ -30,19 +30,21 @@ const localKey = $derived([dashboard.snapshot?.node.startedAt, stalls, condition
 const reloadKey = $derived(
 	name === undefined ? '' : [name, stateWords, member?.since, member?.deadAt, member?.Incarnation, localKey].join(' '),
 );
-const document = $derived(why.data?.member === name ? why.data : undefined);
+const loaded = $derived(why.data?.member === name ? why.data : undefined);
+// The node explains the present, which a paused page can use only if nothing has happened to the member since.
+const changed = $derived(dashboard.paused && loaded !== undefined && isLater(loaded, state, dashboard.now));
+const document = $derived(changed ? undefined : loaded);
 const paths = $derived(document && member && member.Status !== 0 ? pathsOf(document) : undefined);
 const cause = $derived(document ? pageText(document.likely.text, dashboard.times) : '');
 const next = $derived(dashboard.command(`longbow-mesh why ${shellWord(name ?? '')}`));
 
 $effect(() => {
-	if (reloadKey === '' || name === undefined || dashboard.stale) return;
-	const url = `./api/v1/why?member=${encodeURIComponent(original(name))}`;
-	void why.load(url);
+	if (reloadKey === '' || name === undefined || state === undefined || dashboard.stale) return;
+	const { paused } = dashboard;
+	if (paused && untrack(() => document)) return;
 	// Poll while the member is suspect: confirmations and further probes may add evidence.
-	if (member?.Status !== 1) return;
-	const timer = setInterval(() => void why.load(url), REFRESH_MS);
-	return () => clearInterval(timer);
+	const polls = state === 'suspect' && !paused;
+	return why.follow(`./api/v1/why?member=${encodeURIComponent(original(name))}`, { polls });
 });
 
 const count = $derived.by(() => {
@@ -85,8 +87,10 @@ const count = $derived.by(() => {
 		</p>
 	{:else if cause !== ''}
 		<p class="cause {state}">{cause}</p>
+	{:else if changed}
+		<p class="cause">It has changed since the pause. Resume to see why.</p>
 	{:else if why.error}
-		<p class="cause">Could not load the explanation: {why.error}</p>
+		<p class="cause">Could not load the explanation. {why.error}</p>
 	{/if}
 	{#if member}
 		<Facts {member} />
@@ -107,7 +111,7 @@ const count = $derived.by(() => {
 			{#if document}
 				<Why steps={stepsOf(document, dashboard.times)} />
 			{:else}
-				<p class="muted">{why.error || dashboard.stale ? 'Not available.' : 'Loading…'}</p>
+				<p class="muted">{why.error || changed || dashboard.stale ? 'Not available.' : 'Loading…'}</p>
 			{/if}
 		</div>
 		<div class="block"><CopyLine text={next} /></div>

@@ -28,14 +28,20 @@ const takeoverTitle = $derived.by(() => {
 	return `If ${member?.ID ?? 'it'} dies`;
 });
 const lookup = new Resource<{ readonly key: string; readonly owners: readonly string[] }>();
-const answer = $derived(key !== '' && lookup.data && original(lookup.data.key) === key ? lookup.data.owners : []);
+const answer = $derived(!lookup.error && lookup.data && original(lookup.data.key) === key ? lookup.data.owners : []);
+// The node knows only its present ring, which need not be that of a paused page.
+const changed = $derived(dashboard.latest?.ring.fingerprint !== fingerprint);
+const noAnswer = $derived.by(() => {
+	if (key === '') return 'Shows the owner of a key and the members that would take it over.';
+	if (changed) return 'The ring has changed since the pause. Resume to look up a key.';
+	return lookup.error ?? (owners.length === 0 ? 'The ring has no owner.' : 'Loading…');
+});
 
 // Request the key's owners from the node, debounced while the user types.
 $effect(() => {
 	void fingerprint;
-	if (key === '') return;
-	const timer = setTimeout(() => void lookup.load(`./api/v1/ring?key=${encodeURIComponent(key)}&count=${OWNERS}`), 150);
-	return () => clearTimeout(timer);
+	if (key === '' || changed) return;
+	return lookup.follow(`./api/v1/ring?key=${encodeURIComponent(key)}&count=${OWNERS}`, { delayMs: 150 });
 });
 </script>
 
@@ -71,16 +77,12 @@ $effect(() => {
 				<li>
 					<span class="muted">{at === 0 ? 'owner' : `then`}</span>
 					<button type="button" class="mono" onclick={() => dashboard.select(name)}>{name}</button>
+					{#if dashboard.problems.some(({ ID, Status }) => ID === name && Status === State.suspect)}
+						<span class="suspect">suspect</span>
+					{/if}
 				</li>
 			{:else}
-				<li class="muted">
-					{lookup.error ??
-						(key === ''
-							? 'Shows the owner of a key and the members that would take it over.'
-							: owners.length === 0
-								? 'The ring has no owner.'
-								: '')}
-				</li>
+				<li class="muted">{noAnswer}</li>
 			{/each}
 		</ol>
 		<div class="head"><h2 id="inspected" tabindex="-1">{takeoverTitle}</h2></div>

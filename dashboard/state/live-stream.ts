@@ -138,7 +138,8 @@ export class LiveStream {
 /** The node responded with an HTTP error. */
 class StreamRejected extends Error {}
 
-async function errorMessage(response: Response): Promise<string> {
+/** The sentence that explains an HTTP error. */
+export async function errorMessage(response: Response): Promise<string> {
 	const body: unknown = await response.json().catch(() => undefined);
 	const { error } = (body ?? {}) as { error?: unknown };
 	if (typeof error !== 'string') return `The node returned HTTP ${response.status}.`;

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { clock, type WhyDocument } from '../../src/status/index.ts';
-import { pathsOf, stepsOf } from './why.ts';
+import { isLater, pathsOf, stepsOf } from './why.ts';
 
 const at = (second: string): string => `2026-11-22T14:02:${second}Z`;
 const why: WhyDocument = {
@@ -41,6 +41,14 @@ describe('inspector evidence', () => {
 			['now', 'Now', '', true],
 			['dead', 'Dead', 'unless it refutes', false],
 		]);
+	});
+
+	it.each([
+		['suspect', '32.500', false],
+		['suspect', '32.000', true],
+		['alive', '32.500', true],
+	] as const)('is later than a page that was paused in the state %s at %s: %s', (state, second, later) => {
+		expect(isLater(why, state, Date.parse(at(second)))).toBe(later);
 	});
 
 	it('describes the failed probe and marks unresponsive helpers', () => {

@@ -42,6 +42,13 @@ export function stepsOf({ timeline }: WhyDocument, times: Clock): Step[] {
 	}));
 }
 
+/** Whether the document tells of something that happened after `atMs`, when the member had the state `then`. */
+export function isLater({ state, timeline }: WhyDocument, then: MemberState | undefined, atMs: number): boolean {
+	return (
+		state !== then || timeline.some(({ at, kind }) => kind !== 'now' && kind !== 'expected' && Date.parse(at) > atMs)
+	);
+}
+
 /** Returns the diagram data of the failed probe, if there is one. */
 export function pathsOf({ member, state, probe }: WhyDocument): ProbePaths | undefined {
 	if (!probe) return undefined;
