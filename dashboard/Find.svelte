@@ -66,7 +66,7 @@ function onkeydown(event: KeyboardEvent): void {
 				role="option"
 				tabindex="-1"
 				aria-selected={index === active}
-				onpointerdown={(event) => {
+				onmousedown={(event) => {
 					event.preventDefault();
 					choose(member.ID);
 				}}

@@ -62,7 +62,7 @@ const last = $derived(Math.min(members.length, Math.ceil((scrolled + height) / R
 					onclick={() => dashboard.select(member.ID)}
 				>
 					<th scope="row" class="mono">
-						<button type="button" onclick={() => dashboard.select(member.ID)}>{member.ID}</button>
+						<button type="button" class="tail" title={member.ID}><bdi>{member.ID}</bdi></button>
 					</th>
 					{@render row(member)}
 				</tr>
@@ -74,3 +74,10 @@ const last = $derived(Math.min(members.length, Math.ceil((scrolled + height) / R
 		<p class="empty">{empty}</p>
 	{/if}
 </div>
+
+<style>
+button {
+	display: block;
+	max-width: 100%;
+}
+</style>

@@ -28,7 +28,7 @@ const about = $derived(owners === 0 ? '' : `${plural(owners, 'owner')}; a stripe
 			<div class="circle" title={FINGERPRINT}><RingCircle {snapshot} {model} /></div>
 			{#if member}
 				<dl>
-					<dt class="mono">{member.ID}</dt>
+					<dt class="mono tail" title={member.ID}><bdi>{member.ID}</bdi></dt>
 					{#if member.share > 0}
 						<dd><b>{percentText(member.share)}</b></dd>
 						<dd class="small">{measured ? `${(member.share * owners).toFixed(2)}× the average` : 'by its weight'}</dd>
@@ -80,7 +80,6 @@ dl {
 
 dt {
 	color: var(--ink3);
-	overflow-wrap: anywhere;
 	line-height: 18px;
 }
 

@@ -185,6 +185,12 @@ section {
 	padding: 2px 0;
 }
 
+/* Long names give way to the figures. */
+.list :global(tbody th) {
+	width: 99%;
+	max-width: 1px;
+}
+
 @media (max-width: 1180px) {
 	.ringview {
 		grid-template-columns: minmax(0, 1fr);

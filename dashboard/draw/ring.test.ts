@@ -69,6 +69,12 @@ describe('ring drawing', () => {
 		expect(none.texts()[0]).toBe('no owner');
 	});
 
+	it('omits the captions in a circle that is too small for them', () => {
+		const { pen, texts } = recordingPen();
+		drawRing(pen, ring(), { ...SIZE, height: 100 }, tokens);
+		expect(texts()).toEqual(['c41f·08d2']);
+	});
+
 	it('finds the bin under the pointer', () => {
 		const hits = drawRing(recordingPen().pen, ring(), SIZE, tokens);
 		const middle = (hits.inner + hits.outer) / 2;
@@ -115,6 +121,12 @@ describe('ring share chart', () => {
 			}
 			for (const { call, args } of strokes) if (call === 'fillRect') expect(Number(args[1])).toBeGreaterThanOrEqual(0);
 		}
+	});
+
+	it('starts the axis at zero if an owner has more than twice the average', () => {
+		const { pen, texts } = recordingPen();
+		drawShares(pen, { ...shares(0), shares: [{ name: 'heavy', ratio: 2.59 }] }, WIDE, tokens);
+		expect(texts().slice(0, 2)).toEqual(['0.00×', '2.60×']);
 	});
 
 	it('has a text alternative', () => {

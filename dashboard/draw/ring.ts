@@ -2,6 +2,7 @@
 
 import { countText, percentText, plural } from '../../src/status/index.ts';
 import { mix } from './colour.ts';
+import { clamp } from './scale.ts';
 import { font, type Tokens } from './tokens.ts';
 import type { Pen, Size } from './types.ts';
 
@@ -144,19 +145,23 @@ export function arcsShown(arcs: readonly Arc[]): readonly Arc[] {
 	return arcs.toSorted((a, b) => b[1] - b[0] - (a[1] - a[0])).slice(0, MIN_ARCS);
 }
 
+/** A smaller circle has room only for the fingerprint. */
+const CAPTIONED_RADIUS = 54;
+
 function drawCentre(pen: Pen, data: RingData, x: number, y: number, inner: number, tokens: Tokens): void {
 	const { fingerprint, agreement } = data;
 	pen.textAlign = 'center';
 	pen.textBaseline = 'alphabetic';
-	pen.fillStyle = tokens.ink3;
-	pen.font = font(12, tokens.sans);
-	pen.fillText(fingerprint === '' ? 'no owner' : 'fingerprint', x, y - 16);
+	const caption = (text: string, offset: number): void => {
+		pen.fillStyle = tokens.ink3;
+		pen.font = font(12, tokens.sans);
+		if (inner >= CAPTIONED_RADIUS) pen.fillText(text, x, y + offset);
+	};
+	caption(fingerprint === '' ? 'no owner' : 'fingerprint', -16);
 	pen.fillStyle = tokens.ink;
-	pen.font = font(inner > 90 ? 20 : 16, tokens.sans, 600);
+	pen.font = font(clamp(Math.floor(inner / 4), 11, 20), tokens.sans, 600);
 	pen.fillText(fingerprintText(fingerprint), x, y + 3);
-	pen.fillStyle = tokens.ink3;
-	pen.font = font(12, tokens.sans);
-	pen.fillText(agreement, x, y + 21);
+	caption(agreement, 21);
 	pen.textAlign = 'left';
 }
 

@@ -25,13 +25,15 @@ export function drawShares(pen: Pen, data: SharesData, size: Size, tokens: Token
 	const { width, height } = size;
 	pen.clearRect(0, 0, width, height);
 	const reach = reachOf(data.shares);
-	const x = linear([1 - reach, 1 + reach], [0, width]);
+	const [low, high] = [Math.max(0, 1 - reach), 1 + reach];
+	const scale = linear([low, high], [0, width]);
+	const x = (ratio: number): number => scale(clamp(ratio, low, high));
 	const base = snap(height - FOOT, size.dpr);
-	drawAxis(pen, reach, base, size, tokens);
+	drawAxis(pen, [low, high], Math.round(x(1)) + 0.5, base, size, tokens);
 	const dots = data.shares.length <= MAX_DOTS;
 	const hits = dots ? drawDots(pen, data, x, base, tokens) : drawBars(pen, data, x, base, width, tokens);
 	const chosen = data.shares.find(({ name }) => name === data.selected);
-	if (chosen) drawMark(pen, x(clamp(chosen.ratio, 1 - reach, 1 + reach)), base, height, data.selectedSuspect, tokens);
+	if (chosen) drawMark(pen, x(chosen.ratio), base, height, data.selectedSuspect, tokens);
 	return hits;
 }
 
@@ -41,13 +43,20 @@ function reachOf(shares: readonly ShareDatum[]): number {
 	return Math.max(0.16, Math.ceil((max + 0.001) / 0.04) * 0.04);
 }
 
-function drawAxis(pen: Pen, reach: number, base: number, { width, height }: Size, tokens: Tokens): void {
+function drawAxis(
+	pen: Pen,
+	[low, high]: readonly [number, number],
+	average: number,
+	base: number,
+	{ width, height }: Size,
+	tokens: Tokens,
+): void {
 	pen.strokeStyle = tokens.edge;
 	pen.lineWidth = 1;
 	pen.setLineDash([2, 3]);
 	pen.beginPath();
-	pen.moveTo(Math.round(width / 2) + 0.5, 0);
-	pen.lineTo(Math.round(width / 2) + 0.5, base);
+	pen.moveTo(average, 0);
+	pen.lineTo(average, base);
 	pen.stroke();
 	pen.setLineDash([]);
 	pen.beginPath();
@@ -58,9 +67,9 @@ function drawAxis(pen: Pen, reach: number, base: number, { width, height }: Size
 	pen.fillStyle = tokens.ink3;
 	pen.textBaseline = 'alphabetic';
 	pen.textAlign = 'left';
-	pen.fillText(`${(1 - reach).toFixed(2)}×`, 0, height - 2);
+	pen.fillText(`${low.toFixed(2)}×`, 0, height - 2);
 	pen.textAlign = 'right';
-	pen.fillText(`${(1 + reach).toFixed(2)}×`, width, height - 2);
+	pen.fillText(`${high.toFixed(2)}×`, width, height - 2);
 	pen.textAlign = 'center';
 	pen.fillText('share of keys, 1.00× is average', width / 2, height - 2);
 	pen.textAlign = 'left';
