@@ -18,6 +18,7 @@ it('adds the address to a command that queries the node', () => {
 	expect(withAddr('longbow-mesh why a', 'http://[::1]:3000/mesh')).toBe(
 		"longbow-mesh why a --addr 'http://[::1]:3000/mesh'",
 	);
+	expect(withAddr('longbow-mesh keys list --all', 'b:3001')).toMatch(/--all --addr b:3001$/);
 	expect(withAddr('longbow-mesh doctor --only addr,peers', 'b:3001')).toMatch(/peers --addr b:3001$/);
 });
 

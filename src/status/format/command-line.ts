@@ -6,7 +6,7 @@ export function shellWord(text: string): string {
 }
 
 /** A command that queries a node, and is not followed by prose. */
-const QUERY = /^longbow-mesh (why|info|doctor|members)(?!.*(, | {2}|--addr))/;
+const QUERY = /^longbow-mesh (why|info|doctor|members|keys list)(?!.*(, | {2}|--addr))/;
 
 /** Adds `--addr` to a command that queries the node; other advice is unchanged. */
 export function withAddr(advice: string, addr: string | undefined): string {
