@@ -45,19 +45,11 @@ const HISTORY_MS: readonly (readonly [members: number, ms: number])[] = [
 
 export function simulateMesh(members: number, story: Story): SimMesh {
 	const sim = new Cluster({ seed: 7, weather: LINK });
-	const statuses = new Map<SimHost, NodeStatus>();
 	const digits = String(members - 1).length;
 	const names = Array.from({ length: members }, (_, at) => `longbow-${String(at).padStart(Math.max(2, digits), '0')}`);
 	const zoneOf = (name: string): string => ZONES[Number(name.split('-')[1]) % ZONES.length]!;
 	const watched = names[members > 7 ? 7 : 0]!;
-	sim.observe({
-		started(host) {
-			if (members > FEW && host.name !== watched) return;
-			const wallMs = (instant: number): number => sim.wallMs - sim.now + host.startedAt + instant;
-			statuses.set(host, new NodeStatus({ machine: host.machine, now: () => host.clock(sim.now), wallMs }));
-		},
-		event: (host, event) => statuses.get(host)?.note(event),
-	});
+	const statuses = observe(sim, ({ name }) => members <= FEW || name === watched);
 	start(sim, names, zoneOf);
 	const history = HISTORY_MS.find(([most]) => members <= most)?.[1] ?? 20_000;
 	play(story, sim, names, zoneOf, history);
@@ -65,6 +57,63 @@ export function simulateMesh(members: number, story: Story): SimMesh {
 	const { source } =
 		(members <= FEW && story === 'suspect' ? accuser?.[1] : undefined) ?? statuses.get(sim.hosts.get(watched)!)!;
 	return { source, run: (ms) => sim.run(ms) };
+}
+
+/** The name of a pod, and tags as Kubernetes users set them. */
+export const POD = 'payments-gateway-production-7d9f8b6c5d-x2k9q';
+export const POD_TAGS = {
+	zone: 'europe-west4-a',
+	role: 'payments-gateway',
+	'app.kubernetes.io/version': '2027.01.04-rc3+build.8812',
+	team: 'core-infrastructure',
+	canary: 'true',
+};
+
+export interface NumberedMesh extends SimMesh {
+	/** Stops the machine of a member, and runs until node-1 has declared it dead. */
+	crash(name: string): void;
+	/** Starts a member, and runs until node-1 sees it alive. */
+	add(name: string): void;
+}
+
+/** The view of node-1 in a cluster of node-1 to node-12 and `POD`. Time passes only in the methods. */
+export function numberedMesh(): NumberedMesh {
+	const sim = new Cluster({ seed: 7, weather: { ...LINK, loss: 0 } });
+	const statuses = observe(sim, ({ name }) => name === 'node-1');
+	const first = sim.add('node-1');
+	const { source } = statuses.get(first)!;
+	const runUntil = (name: string, state: string): void => {
+		for (let waits = 0; source.member(name)?.state !== state; waits++) {
+			if (waits === 600) throw new Error(`${name} was not ${state} within a minute`);
+			sim.run(100);
+		}
+	};
+	const add = (name: string): void => {
+		sim.discover(sim.add(name, { tags: name === POD ? POD_TAGS : { role: 'api' } }), [first]);
+		runUntil(name, 'alive');
+	};
+	for (let number = 2; number <= 12; number++) add(`node-${number}`);
+	add(POD);
+	sim.run(10_000);
+	const crash = (name: string): void => {
+		sim.kill(sim.hosts.get(name)!, 'machine');
+		runUntil(name, 'dead');
+	};
+	return { source, run: (ms) => sim.run(ms), crash, add };
+}
+
+/** Keeps the status of each wanted host that starts from now on. */
+function observe(sim: Cluster, wanted: (host: SimHost) => boolean): ReadonlyMap<SimHost, NodeStatus> {
+	const statuses = new Map<SimHost, NodeStatus>();
+	sim.observe({
+		started(host) {
+			if (!wanted(host)) return;
+			const wallMs = (instant: number): number => sim.wallMs - sim.now + host.startedAt + instant;
+			statuses.set(host, new NodeStatus({ machine: host.machine, now: () => host.clock(sim.now), wallMs }));
+		},
+		event: (host, event) => statuses.get(host)?.note(event),
+	});
+	return statuses;
 }
 
 function start(sim: Cluster, names: readonly string[], zoneOf: (name: string) => string): void {
