@@ -37,7 +37,7 @@ const at = $derived(dashboard.times.milli(Date.parse(event.at)));
 	{:else}
 		<span class="states word">{eventWord(event)}</span>
 	{/if}
-	<span class="mono name">{name}</span>
+	<span class="mono name tail" title={name}><bdi>{name}</bdi></span>
 	<span class="text"><b>{states ? `${stateChangeText(event)}: ` : ''}</b>{text}</span>
 </button>
 
@@ -91,6 +91,7 @@ time {
 .name {
 	flex: none;
 	min-width: 76px;
+	max-width: 42%;
 }
 
 /* Truncate with an ellipsis; the title attribute has the full text. */
@@ -128,6 +129,12 @@ b {
 
 	button > * {
 		margin-right: 6px;
+	}
+
+	.name {
+		display: inline-block;
+		min-width: 0;
+		vertical-align: bottom;
 	}
 
 	.text {

@@ -9,8 +9,7 @@ const ZONE_TAGS = ['zone', 'topology.kubernetes.io/zone'];
 const tags = $derived(
 	Object.entries(member.Tags)
 		.filter(([tag, value]) => !ZONE_TAGS.includes(tag) || value !== member.zone)
-		.map(([tag, value]) => `${tag}=${value}`)
-		.join(' '),
+		.map(([tag, value]) => `${tag}=${value}`),
 );
 const up = $derived.by(() => {
 	if (member.Status > 1 || member.startedAt === null) return '–';
@@ -37,9 +36,13 @@ const up = $derived.by(() => {
 		<dt>Round trip</dt>
 		<dd>{tripText(member)}{member.path === 'udp' ? '' : ', tcp only'}</dd>
 	{/if}
-	{#if tags !== ''}
-		<dt>Tags</dt>
-		<dd class:wide={member.Status === 0 || tags.length > 20}>{tags}</dd>
+	{#if tags.length > 0}
+		<dt class="tags">Tags</dt>
+		<dd class="tags">
+			{#each tags as tag, index (index)}
+				<span>{tag}</span>
+			{/each}
+		</dd>
 	{/if}
 </dl>
 
@@ -62,7 +65,14 @@ dd {
 	overflow-wrap: anywhere;
 }
 
-.wide {
+dt.tags {
+	grid-column: 1;
+}
+
+dd.tags {
 	grid-column: 2 / -1;
+	display: flex;
+	flex-wrap: wrap;
+	column-gap: 10px;
 }
 </style>

@@ -76,6 +76,10 @@ const last = $derived(Math.min(members.length, Math.ceil((scrolled + height) / R
 </div>
 
 <style>
+th {
+	max-width: 45vw;
+}
+
 button {
 	display: block;
 	max-width: 100%;
