@@ -8,10 +8,16 @@ import { dead, type Part, suspect } from './verdict-parts.ts';
 
 const LARGE = 100;
 
-export function headCount({ mesh, members }: LiveSnapshot): Part[] {
+/** `of 12`. Members that have left are neither among the failed nor among the others, so they do not count. */
+export function ofAll({ mesh, members }: LiveSnapshot): string {
+	return `of ${countText(members.length - mesh.counts.left)}`;
+}
+
+export function headCount(snapshot: LiveSnapshot): Part[] {
+	const { mesh, members } = snapshot;
 	const { suspect: suspects, dead: deaths } = mesh.counts;
 	const both = suspects > 0 && deaths > 0;
-	const of = ` of ${countText(members.length)}`;
+	const of = ` ${ofAll(snapshot)}`;
 	if (!both && members.length < LARGE) {
 		const count = suspects + deaths;
 		const mark = suspects > 0 ? suspect(suspects, 'suspect') : dead(`${countText(deaths)} dead`);

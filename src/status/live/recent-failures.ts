@@ -1,6 +1,6 @@
 // Counts recent suspicions and deaths, because a member that flaps or keeps crashing is alive most of the time.
 
-import { plural, spanText, timesText } from '../format/units.ts';
+import { countText, plural, spanText, timesText } from '../format/units.ts';
 import type { LiveChange, WallMs } from './live.ts';
 
 const WINDOW_MS = 120_000;
@@ -37,10 +37,17 @@ export function isUnstable({ count, lastAt }: Failures, now: WallMs): boolean {
 }
 
 /** The rest of a sentence that begins with the name of the member. */
-export function failuresText({ count, deaths }: Failures, others: number): string {
+export function failuresText({ count, deaths }: Failures, others: readonly Failures[] = []): string {
 	const facts: string[] = [];
 	if (count > deaths) facts.push(`suspected ${timesText(count)}`);
 	if (deaths > 0) facts.push(`declared dead ${timesText(deaths)}`);
-	const also = others > 0 ? `; ${plural(others, 'other was', 'others were')} suspected too` : '';
-	return ` was ${facts.join(' and ')} in the last ${spanText(WINDOW_MS)}${also}.`;
+	return ` was ${facts.join(' and ')} in the last ${spanText(WINDOW_MS)}${othersText(others)}.`;
+}
+
+function othersText(others: readonly Failures[]): string {
+	const died = others.filter(({ deaths }) => deaths > 0).length;
+	const suspected = others.length - died;
+	const were = (count: number): string => plural(count, 'other was', 'others were');
+	if (died === 0) return suspected > 0 ? `; ${were(suspected)} suspected` : '';
+	return `; ${were(died)} declared dead${suspected > 0 ? `, and ${countText(suspected)} suspected` : ''}`;
 }
