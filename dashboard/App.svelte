@@ -18,7 +18,7 @@ import Verdict from './Verdict.svelte';
 const TITLE_MS = 100;
 const commands = new Commands(dashboard);
 const view = $derived(dashboard.route.view);
-const playback = $derived(dashboard.snapshot?.playback);
+const playback = $derived(dashboard.playback);
 const title = $derived(plainText(dashboard.verdict.line));
 
 $effect(() => dashboard.start());
@@ -46,7 +46,7 @@ $effect(() => {
 	<main id="main" tabindex="-1">
 		<Verdict />
 		{#if !dashboard.snapshot && view !== 'doctor'}
-			<p class="muted loading">Loading…</p>
+			<p class="muted loading">{playback?.down ? 'A node that is not running has no view.' : 'Loading…'}</p>
 		{:else if view === 'overview'}
 			<Overview />
 		{:else if view === 'service'}
@@ -57,6 +57,8 @@ $effect(() => {
 			<RingView />
 		{:else if view === 'events'}
 			<EventsView />
+		{:else if playback}
+			<p class="muted loading">The doctor needs a running node, and this is a recording.</p>
 		{:else}
 			<DoctorView />
 		{/if}

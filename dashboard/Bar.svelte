@@ -31,7 +31,7 @@ function address(view: (typeof VIEWS)[number]): string {
 		{/each}
 	</nav>
 	<Find />
-	{#if !dashboard.snapshot?.playback}
+	{#if !dashboard.playback}
 		<Live />
 	{/if}
 	<div class="theme" role="group" aria-label="Theme">

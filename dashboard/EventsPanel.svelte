@@ -25,8 +25,9 @@ const listed = $derived(kind === 'all' ? events : verdicts);
 const room = $derived(Math.max(3, Math.floor(height / rowHeight())));
 const shown = $derived(latestEvents(listed, room, second));
 const about = $derived.by(() => {
-	const { from, to } = span;
-	const recent = snapshot?.changes.filter(([, at]) => at >= from && at <= to) ?? [];
+	const { from, to, live } = span;
+	// A live span ends at a whole second, before the newest events.
+	const recent = snapshot?.changes.filter(([, at]) => at >= from && (live || at <= to)) ?? [];
 	const joins = recent.filter(([, , , before]) => before === 'none').length;
 	const verdicts = recent.length - joins;
 	const summary = [verdicts > 0 && plural(verdicts, 'state change'), joins > 0 && plural(joins, 'join')].filter(

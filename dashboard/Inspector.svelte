@@ -11,6 +11,7 @@ import ProbePaths from './ProbePaths.svelte';
 import { dashboard } from './state/dashboard.svelte.ts';
 import { stateText } from './state/field.ts';
 import { original } from './state/names.ts';
+import { momentOf } from './state/playback.ts';
 import { Resource } from './state/resource.svelte.ts';
 import { isLater, pathsOf, stepsOf } from './state/why.ts';
 import { pageText } from './state/words.ts';
@@ -25,7 +26,8 @@ const stateWords = $derived(member && stateText(member));
 const stalls = $derived(dashboard.snapshot?.health.overloaded && dashboard.snapshot.health.stalls);
 const conditions = $derived([dashboard.snapshot?.conditions ?? [], dashboard.snapshot?.otherConditions ?? []].flat());
 const condition = $derived(conditions.map(({ code, member }) => `${code} ${member}`).join());
-const localKey = $derived([dashboard.snapshot?.node.startedAt, stalls, condition, dashboard.verdict.kind].join(' '));
+const moment = $derived(momentOf(dashboard.snapshot?.playback));
+const localKey = $derived([dashboard.snapshot?.node.startedAt, moment, stalls, condition, dashboard.verdict.kind].join(' '));
 // Reload the explanation when the selection, the member's state or the situation of the local node changes.
 const reloadKey = $derived(
 	name === undefined ? '' : [name, stateWords, member?.since, member?.deadAt, member?.Incarnation, localKey].join(' '),

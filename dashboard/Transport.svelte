@@ -1,8 +1,8 @@
 <!-- Playback controls: title, play, step, speed, a seek bar with event marks, and the node whose view is shown. -->
 <script lang="ts">
-import { type LivePlayback, type PlaybackDocument, spanText } from '../src/status/index.ts';
+import { type LivePlayback, type PlaybackCommand, type PlaybackDocument, positionText } from '../src/status/index.ts';
 import { dashboard } from './state/dashboard.svelte.ts';
-import { markPath, SCRUBBER_WIDTH } from './state/playback.ts';
+import { markPath, parsePosition, SCRUBBER_WIDTH } from './state/playback.ts';
 
 const { playback }: { playback: LivePlayback } = $props();
 let record = $state.raw<PlaybackDocument | undefined>(undefined);
@@ -20,8 +20,17 @@ $effect(() => {
 
 const EVERYONE = '*';
 const SPEEDS = [1, 2, 5, 10, 20, 50, 100];
+const STEP_MS = 100;
+const speeds = $derived([...new Set([...SPEEDS, playback.speed])].sort((a, b) => a - b));
 const seenFrom = $derived(playback.everyone ? EVERYONE : playback.seenFrom);
-const place = $derived(`${spanText(playback.positionMs)} of ${spanText(playback.durationMs)}`);
+/** The target of a seek until the stream confirms it, so that the next key continues from there. */
+let wantedMs = $state.raw<number | undefined>(undefined);
+/** The text of the time field while the user edits it. */
+let draft = $state.raw<string | undefined>(undefined);
+const positionMs = $derived(wantedMs ?? playback.positionMs);
+const position = $derived(positionText(positionMs));
+const duration = $derived(positionText(playback.durationMs));
+const timeOfDay = $derived(record && dashboard.times.second(record.beganAt + positionMs));
 const ticks = $derived.by(() => {
 	const { marks = [], durationMs = 1 } = record ?? {};
 	const of = (...states: string[]): typeof marks => marks.filter(({ to }) => states.includes(to));
@@ -33,21 +42,51 @@ const ticks = $derived.by(() => {
 	] as const;
 });
 
+$effect(() => {
+	if (playback.positionMs === wantedMs || playback.playing) wantedMs = undefined;
+});
+
+let sending = Promise.resolve();
+let latest: PlaybackCommand | undefined;
+
+/** Sends one command at a time, because requests can overtake each other. A newer seek replaces one that waits. */
+function send(order: PlaybackCommand): void {
+	latest = order;
+	wantedMs = order.seekMs;
+	sending = sending.then(async () => {
+		if (order !== latest && order.seekMs !== undefined && latest?.seekMs !== undefined) return;
+		await dashboard.controlPlayback(order);
+		if (dashboard.playbackError) wantedMs = undefined;
+	});
+}
+
+/** The last step of the slider can be short of the end. */
+function seek(toMs: number): void {
+	send({ seekMs: toMs > playback.durationMs - STEP_MS ? playback.durationMs : toMs });
+}
+
+function seekToDraft(): void {
+	const toMs = parsePosition(draft ?? position);
+	draft = undefined;
+	if (toMs === undefined) dashboard.playbackError = `Type a time since the start, such as ${duration}.`;
+	else seek(toMs);
+}
+
 function look(value: string): void {
-	void dashboard.controlPlayback(value === EVERYONE ? { everyone: true } : { everyone: false, seenFrom: value });
+	send(value === EVERYONE ? { everyone: true } : { everyone: false, seenFrom: value });
 }
 </script>
 
 <section aria-label="Playback">
-	<b>{record?.title ?? 'Playback'}</b>
-	<button type="button" onclick={() => dashboard.togglePause()}>{playback.playing ? 'Pause' : 'Play'}</button>
-	<button type="button" onclick={() => dashboard.controlPlayback({ step: true })}>Next state change</button>
+	<b title={record?.title}>{record?.title ?? 'Playback'}</b>
+	<button type="button" class="play" onclick={() => dashboard.togglePause()}>{playback.playing ? 'Pause' : 'Play'}</button>
+	<button type="button" onclick={() => send({ step: true })}>Next state change</button>
 	<select
 		aria-label="Speed"
 		value={playback.speed}
-		onchange={(event) => dashboard.controlPlayback({ speed: Number(event.currentTarget.value) })}
+		onchange={(event) => send({ speed: Number(event.currentTarget.value) })}
 	>
-		{#each SPEEDS as speed (speed)}
+		{#each speeds as speed (speed)}
 			<option value={speed}>{speed}×</option>
 		{/each}
 	</select>
@@ -60,16 +99,26 @@ function look(value: string): void {
 		<input
 			type="range"
 			aria-label="Moment"
-			aria-valuetext={place}
+			aria-valuetext="{position} of {duration}"
 			min="0"
 			max={playback.durationMs}
-			step="100"
-			value={playback.positionMs}
-			oninput={(event) =>
-				dashboard.controlPlayback({ seekMs: Math.min(Number(event.currentTarget.value), playback.durationMs) })}
+			step={STEP_MS}
+			value={positionMs}
+			oninput={(event) => seek(Number(event.currentTarget.value))}
 		>
 	</div>
-	<span class="place">{dashboard.playbackError || (playback.seeking ? 'seeking' : place)}</span>
+	<span class="place">
+		<input
+			aria-label="Time since the start"
+			style:width="{duration.length + 2}ch"
+			value={draft ?? position}
+			oninput={(event) => (draft = event.currentTarget.value)}
+			onchange={seekToDraft}
+			onblur={() => (draft = undefined)}
+		>
+		of {duration}
+		<span class="mono day">{playback.seeking ? 'seeking' : timeOfDay}</span>
+	</span>
 	<label
 		>seen from
 		<select value={seenFrom} onchange={(event) => look(event.currentTarget.value)}>
@@ -81,13 +130,18 @@ function look(value: string): void {
 			{/if}
 		</select></label
 	>
+	{#if dashboard.playbackError}
+		<p role="alert">{dashboard.playbackError}</p>
+	{/if}
 </section>
 
 <style>
 section {
 	display: flex;
+	flex-wrap: wrap;
 	align-items: center;
-	gap: 10px;
+	gap: 4px 10px;
+	min-width: 0;
 	min-height: 34px;
 	padding: 3px 14px;
 	background: var(--panel);
@@ -95,12 +149,26 @@ section {
 	white-space: nowrap;
 }
 
+b,
+select {
+	max-width: 200px;
+	overflow: hidden;
+	text-overflow: ellipsis;
+}
+
+p {
+	flex-basis: 100%;
+	order: 10;
+	white-space: normal;
+}
+
 b {
 	color: var(--simulated);
 }
 
 button,
-select {
+select,
+.place input {
 	height: 24px;
 	padding: 0 9px;
 	border: 1px solid var(--edge);
@@ -110,7 +178,8 @@ select {
 	font: inherit;
 }
 
-select {
+select,
+.place input {
 	padding: 0 4px;
 }
 
@@ -142,7 +211,7 @@ svg .dead {
 	stroke: var(--dead);
 }
 
-input {
+.way input {
 	position: relative;
 	width: 100%;
 	height: 24px;
@@ -152,15 +221,18 @@ input {
 	opacity: 0.8;
 }
 
-.place {
-	min-width: 110px;
+/* Fixed widths keep the slider in its place. */
+.play {
+	width: 56px;
+}
+
+.day {
+	display: inline-block;
+	width: 8ch;
+	margin-left: 6px;
 }
 
 @media (max-width: 1180px) {
-	section {
-		flex-wrap: wrap;
-	}
-
 	.way {
 		flex-basis: 100%;
 		order: 9;
@@ -169,7 +241,8 @@ input {
 
 @media (max-width: 640px) {
 	button,
-	select {
+	select,
+	.place input {
 		height: 44px;
 	}
 }

@@ -32,13 +32,13 @@ $effect(() => {
 		<h1><Parts parts={verdict.line} /></h1>
 		<p>
 			<span><Parts parts={verdict.detail} /></span>
-			{#if verdict.kind === 'disconnected'}
+			{#if dashboard.silence}
 				<button type="button" class="button" onclick={() => dashboard.tryNow()}>Try now</button>
 			{:else if condition && condition.code !== 'isolated'}
 				{#if dashboard.route.view !== 'service'}
 					<button type="button" class="button" onclick={() => dashboard.show('service')}>Open Service</button>
 				{/if}
-			{:else if condition || verdict.kind === 'alone' || verdict.kind === 'slow' || verdict.kind === 'split'}
+			{:else if !dashboard.playback && (condition || ['alone', 'slow', 'split'].includes(verdict.kind))}
 				<button type="button" class="button" onclick={() => dashboard.show('doctor')}>Open Doctor</button>
 			{/if}
 		</p>

@@ -3,7 +3,7 @@
 import { CliError } from '../cli/errors.ts';
 import { type Journal, JournalPlayer } from './journal-player.ts';
 import { isVerdict, Marks } from './marks.ts';
-import type { Pass, Playable } from './playable.ts';
+import { closeSeconds, type Pass, type Playable } from './playable.ts';
 import { withSilentSuspects } from './silent-suspects.ts';
 
 /** Steps per batch, chosen so that a batch takes a few milliseconds. */
@@ -65,6 +65,10 @@ class JournalPass implements Pass {
 		return node === this.#node ? this.#player.source : undefined;
 	}
 
+	down(): undefined {
+		return undefined;
+	}
+
 	verdicts(node: string): number {
 		return node === this.#node ? this.#verdicts : 0;
 	}
@@ -77,5 +81,6 @@ class JournalPass implements Pass {
 		const events = this.#player.step();
 		if (!events) this.ended = true;
 		for (const event of events ?? []) if (isVerdict(event)) this.#verdicts++;
+		closeSeconds(this.#player.source);
 	}
 }

@@ -10,10 +10,10 @@ import {
 	type SimulateOptions,
 	simulation,
 } from '../../src/sim/index.ts';
-import type { NodeStatus, PlaybackDiffering, StatusSource } from '../../src/status/index.ts';
+import type { NodeStatus, PlaybackDiffering, PlaybackDown, StatusSource } from '../../src/status/index.ts';
 import type { MemberState, MeshEvent } from '../../src/swim/index.ts';
 import { isVerdict, Marks } from './marks.ts';
-import type { Pass, Playable } from './playable.ts';
+import { closeSeconds, type Pass, type Playable } from './playable.ts';
 
 /** Up to this number of nodes, every view is available; in larger runs, another view needs another replay. */
 const ALL_FOLLOWED = 128;
@@ -56,6 +56,7 @@ interface Followed {
 	readonly status: NodeStatus;
 	readonly host: SimHost;
 	verdicts: number;
+	down?: PlaybackDown;
 }
 
 class SimPass implements Pass {
@@ -93,6 +94,11 @@ class SimPass implements Pass {
 		return this.#followed.get(node)?.status.source;
 	}
 
+	down(node: string): PlaybackDown | undefined {
+		const followed = this.#followed.get(node);
+		return followed ? followed.down : { cause: 'not-started', sinceMs: 0 };
+	}
+
 	verdicts(node: string): number {
 		return this.#followed.get(node)?.verdicts ?? 0;
 	}
@@ -127,6 +133,7 @@ class SimPass implements Pass {
 				const verdicts = this.#followed.get(host.name)?.verdicts ?? 0;
 				this.#followed.set(host.name, { host, status: hostStatus(cluster, host), verdicts });
 			},
+			stopped: (host) => this.#noteEnd(host),
 			event: (host, event) => this.#note(host, event),
 		};
 	}
@@ -138,8 +145,16 @@ class SimPass implements Pass {
 		if (isVerdict(event)) followed.verdicts++;
 	}
 
+	#noteEnd(host: SimHost): void {
+		const followed = this.#followed.get(host.name);
+		if (followed?.host !== host) return;
+		followed.down = { cause: host.machine.self.state === 'left' ? 'left' : 'crashed', sinceMs: this.elapsedMs };
+		followed.verdicts++;
+	}
+
 	#step(): void {
 		const { done } = this.#steps.next(true);
 		this.ended = done === true || this.elapsedMs >= this.#durationMs;
+		for (const { status } of this.#followed.values()) closeSeconds(status.source);
 	}
 }

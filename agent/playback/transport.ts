@@ -24,7 +24,7 @@ export interface TransportOptions {
 }
 
 /** The current seek or step. */
-type Goal = { readonly type: 'seek'; readonly toMs: number } | { readonly type: 'step'; readonly after: number };
+type Goal = { readonly type: 'seek'; readonly toMs: number } | { readonly type: 'step'; readonly node: string; readonly after: number };
 
 const BEFORE_FIRST_MS = 2_000;
 
@@ -38,6 +38,8 @@ export class Transport {
 	#playing = false;
 	#speed: number;
 	#goal: Goal | undefined;
+	/** The target of the last seek, until playback moves on. The replay stops at its first step that is not earlier. */
+	#soughtMs: number | undefined;
 	/** Position and wall-clock time at which playing started. */
 	#anchor: { readonly positionMs: number; readonly wallMs: number } = { positionMs: 0, wallMs: 0 };
 	#running: Promise<void> | undefined;
@@ -57,20 +59,23 @@ export class Transport {
 
 	/** The state of the selected node, or of the first node if the selected one has not started yet. */
 	get source(): StatusSource {
-		const source = this.#pass.source(this.#seenFrom) ?? this.#pass.source(this.#playable.nodes[0] ?? '');
+		const source = this.#pass.source(this.#shown) ?? this.#pass.source(this.#playable.nodes[0] ?? '');
 		if (!source) throw new Error(`no view of ${this.#seenFrom}`);
 		return source;
 	}
 
 	get state(): LivePlayback {
+		const seenFrom = this.#shown;
+		const down = this.#pass.down(seenFrom);
 		return {
-			positionMs: Math.min(this.#pass.elapsedMs, this.#playable.durationMs),
+			positionMs: Math.min(this.#positionMs, this.#playable.durationMs),
 			durationMs: this.#playable.durationMs,
 			playing: this.#playing,
 			speed: this.#speed,
 			seeking: this.#goal !== undefined,
-			seenFrom: this.#seenFrom,
+			seenFrom,
 			everyone: this.#everyone,
+			...(down && { down }),
 			differing: this.#everyone ? this.#pass.differing() : [],
 		};
 	}
@@ -91,11 +96,10 @@ export class Transport {
 		if (everyone !== undefined) this.#everyone = everyone;
 		if (speed !== undefined) this.#speed = speed;
 		if (seenFrom !== undefined) this.#selectView(seenFrom);
-		if (play !== undefined)
-			this.#playing = play && !(this.#pass.ended && this.#goal === undefined && seekMs === undefined);
+		if (play !== undefined) this.#playing = play;
 		if (step) {
 			this.#playing = false;
-			this.#go({ type: 'step', after: this.#pass.verdicts(this.#seenFrom) });
+			this.#go({ type: 'step', node: this.#shown, after: this.#pass.verdicts(this.#shown) });
 		} else if (seekMs !== undefined) this.#go({ type: 'seek', toMs: seekMs });
 		// Playing at the end restarts from the beginning.
 		else if (play && this.#pass.ended && !this.#goal) this.#go({ type: 'seek', toMs: 0 });
@@ -108,17 +112,29 @@ export class Transport {
 		await this.#running;
 	}
 
+	get #positionMs(): number {
+		return this.#soughtMs ?? this.#pass.elapsedMs;
+	}
+
+	/** With `everyone`, a running node stands in for one that is down. */
+	get #shown(): string {
+		const runs = (node: string): boolean => !this.#pass.down(node);
+		if (!this.#everyone || runs(this.#seenFrom)) return this.#seenFrom;
+		return this.#playable.nodes.find(runs) ?? this.#seenFrom;
+	}
+
 	#selectView(seenFrom: string): void {
 		this.#seenFrom = seenFrom;
 		if (this.#pass.follows(seenFrom)) return;
-		const toMs = this.#goal?.type === 'seek' ? this.#goal.toMs : this.#pass.elapsedMs;
+		const toMs = this.#positionMs;
 		this.#pass = this.#playable.begin(seenFrom);
-		this.#goal = { type: 'seek', toMs };
+		this.#go({ type: 'seek', toMs });
 	}
 
 	#go(goal: Goal): void {
 		if (goal.type === 'seek' && goal.toMs < this.#pass.elapsedMs) this.#pass = this.#playable.begin(this.#seenFrom);
 		this.#goal = goal;
+		this.#soughtMs = goal.type === 'seek' ? goal.toMs : undefined;
 		this.#wake();
 	}
 
@@ -158,6 +174,7 @@ export class Transport {
 			this.#goal = undefined;
 			this.#anchorHere();
 		}
+		if (this.#playing && !this.#goal) this.#soughtMs = undefined;
 		if (this.#pass.ended && !this.#goal) this.#playing = false;
 		if (this.#goal) return true;
 		const lagMs = (this.#dueMs() - this.#pass.elapsedMs) / this.#speed;
@@ -167,7 +184,7 @@ export class Transport {
 
 	#reached(goal: Goal): boolean {
 		if (goal.type === 'seek') return this.#pass.elapsedMs >= goal.toMs;
-		return this.#pass.verdicts(this.#seenFrom) > goal.after;
+		return this.#pass.verdicts(goal.node) > goal.after;
 	}
 
 	/** The position that playback should have reached. */

@@ -16,7 +16,7 @@ export interface Board {
 	readonly gap: { readonly from: number; readonly to: number } | undefined;
 	/** The rates of topics and members since the latest snapshot. */
 	readonly trail: Trail;
-	/** While paused: the frozen data and the node's time at the pause. */
+	/** While paused or seeking: the frozen data and the node's time at the pause. */
 	readonly held: { readonly snapshot: LiveSnapshot; readonly trail: Trail; readonly at: number } | undefined;
 }
 
@@ -32,6 +32,15 @@ export const EMPTY_BOARD: Board = {
 
 /** Applies a document. `arrivedMs` is on the browser's clock. */
 export function take(board: Board, document: LiveDocument, arrivedMs: number): Board {
+	const next = applied(board, document, arrivedMs);
+	const playback = next.snapshot?.playback;
+	if (!playback) return next;
+	// A seek passes through other moments, so the page stays at the previous one until it has arrived.
+	const { snapshot, trail, held } = board;
+	return { ...next, held: playback.seeking ? (held ?? (snapshot && { snapshot, trail, at: snapshot.at })) : undefined };
+}
+
+function applied(board: Board, document: LiveDocument, arrivedMs: number): Board {
 	switch (document.kind) {
 		case 'snapshot':
 			return {

@@ -23,7 +23,7 @@ export class Commands {
 		const target = event.target instanceof HTMLElement ? event.target : undefined;
 		if (target) keepFocus(target);
 		if (event.defaultPrevented) return;
-		const typing = target?.matches('input, textarea, select, [contenteditable]') ?? false;
+		const typing = target?.matches('input:not([type=range]), textarea, select, [contenteditable]') ?? false;
 		// Let Space activate the focused control.
 		if (event.key === ' ' && target?.matches('button, a, summary')) return;
 		const letters = !typing && this.#dashboard.settings.letters;

@@ -1,6 +1,6 @@
 // Playback support: the clock, seek bar marks, combined views and commands.
 
-import type { LivePlayback, PlaybackCommand, PlaybackMark } from '../../src/status/index.ts';
+import { type LivePlayback, type PlaybackCommand, type PlaybackMark, wholeSecond } from '../../src/status/index.ts';
 import type { ViewShare } from '../draw/index.ts';
 
 /** Limit of clock extrapolation. Documents arrive every 250 ms; running further ahead would cause backward jumps. */
@@ -9,6 +9,19 @@ const AHEAD_MS = 400;
 /** Extrapolates the playback time, `sinceMs` after receiving a document with timestamp `at`. */
 export function playedTo(at: number, { playing, seeking, speed }: LivePlayback, sinceMs: number): number {
 	return at + (playing && !seeking ? Math.min(Math.max(0, sinceMs), AHEAD_MS) * speed : 0);
+}
+
+/** Identifies what a playback shows. It changes once per second of the recording while that plays. */
+export function momentOf(playback: LivePlayback | undefined): string {
+	if (!playback) return '';
+	const { seenFrom, playing, positionMs } = playback;
+	return `${seenFrom} ${playing ? wholeSecond(positionMs) : positionMs} ${playing}`;
+}
+
+/** Reads a position such as `95`, `1:35` or `2:00:00.4`, in milliseconds. */
+export function parsePosition(text: string): number | undefined {
+	if (!/^(\d+:){0,2}\d+(\.\d*)?$/.test(text.trim())) return undefined;
+	return Math.round(text.split(':').reduce((seconds, part) => seconds * 60 + Number(part), 0) * 1_000);
 }
 
 export const SCRUBBER_WIDTH = 1_000;

@@ -4,6 +4,7 @@ import type { MemberState } from '../../swim/index.ts';
 
 /** State of a playback, part of the live documents. Times are in milliseconds since the beginning of the recording. */
 export interface LivePlayback {
+	/** During a seek, its target. */
 	readonly positionMs: number;
 	readonly durationMs: number;
 	readonly playing: boolean;
@@ -14,8 +15,16 @@ export interface LivePlayback {
 	/** The node whose view is shown. With `everyone`, the disagreements between all nodes are added. */
 	readonly seenFrom: string;
 	readonly everyone: boolean;
+	/** Present while that node is not running. The rest of the document is then not a view of this moment. */
+	readonly down?: PlaybackDown;
 	/** With `everyone`: members about which the running nodes disagree. */
 	readonly differing: readonly PlaybackDiffering[];
+}
+
+/** Why a simulated node is not running, and since when. */
+export interface PlaybackDown {
+	readonly cause: 'crashed' | 'left' | 'not-started';
+	readonly sinceMs: number;
 }
 
 /** A member about which nodes disagree, with the number of nodes per state. */
