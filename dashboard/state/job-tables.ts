@@ -53,6 +53,8 @@ function stateText({ state, reason, down, standIn, since, nextDueAt }: LiveJob, 
 	const age = since === null ? '' : ` for ${ageText(now - since)}`;
 	if (down) return (standIn === undefined ? 'down' : 'failing') + age;
 	if (reason === 'not-due' || (state === 'standby' && nextDueAt !== null)) return 'scheduled';
+	// A schedule that waits has the age of its owner, which says nothing about its runs.
+	if (state === 'waiting' && nextDueAt !== null) return reason === 'overrun' ? 'running' : state;
 	return state + age;
 }
 

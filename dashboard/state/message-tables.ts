@@ -12,7 +12,7 @@ import {
 	plural,
 } from '../../src/status/index.ts';
 import { figure, type Row, sizeText, type Table, type Viewer } from './service-table.ts';
-import { AVERAGE_MS, averages, memberRate, ratePlot, seriesOf } from './trail.ts';
+import { AVERAGE_MS, averages, lostAt, memberRate, ratePlot, seriesOf } from './trail.ts';
 
 const HISTORY_MS = 60_000;
 /** How long a `missed` event is shown as a warning. The headline reports a loss for the same time. */
@@ -30,14 +30,21 @@ export function topicsTable({ topics, slowTopics, stalledTopics }: LiveService, 
 		problems.set(topic, { mark: 'warning', note });
 	}
 	const { rows = [], total = 0 } = topics ?? {};
-	const names = new Set([...problems.keys(), ...rows.map(({ topic }) => topic)]);
+	const busiest = rows.map(({ topic }) => ({ topic, perS: usesPerS(topic, viewer) })).sort((a, b) => b.perS - a.perS);
+	const names = new Set([...problems.keys(), ...busiest.map(({ topic }) => topic)]);
 	if (names.size === 0) return undefined;
 	return {
 		title: 'Topics',
-		about: `${rows.length < total ? `the busiest ${rows.length}` : plural(names.size, 'topic')}, on this node`,
+		about: `${rows.length < total ? `the busiest ${rows.length}` : plural(names.size, 'topic')} on this node, by rate`,
 		columns: ['Topic', 'Last minute', '#Messages/s', '#Requests/s', '#Latency', '#Errors'],
 		rows: [...names].map((name) => ({ ...topicRow(name, viewer), ...problems.get(name) })),
 	};
+}
+
+/** The sum of the two rates in the row of a topic. */
+function usesPerS(name: string, { trail, now }: Viewer): number {
+	const { messagesPerS, requestsPerS } = averages(seriesOf(trail, now - AVERAGE_MS, name));
+	return (messagesPerS ?? 0) + (requestsPerS ?? 0);
 }
 
 function topicRow(name: string, { trail, now }: Viewer): Row {
@@ -71,7 +78,7 @@ export function membersTable({ messages, missed }: LiveService, viewer: Viewer):
 	);
 	return {
 		title: 'Messages by member',
-		about: sizeText(messages, 'member'),
+		about: `${sizeText(messages, 'member')}; losses are totals`,
 		columns: ['Member', '#Out/s', '#In/s', '#Queued', '#Lost', '#Missed'],
 		rows: [
 			...messages.rows.map((traffic) => memberRow(traffic, eventsOf(traffic.member), viewer)),
@@ -89,17 +96,16 @@ export function membersTable({ messages, missed }: LiveService, viewer: Viewer):
 
 type Events = LiveMissedMessages['events'][number];
 
-const WHAT_IS_LOST = 'Lost counts all messages since the start that it has not acknowledged, including requests.';
-
 function memberRow(traffic: LiveTraffic, events: Events | undefined, { trail, now }: Viewer): Row {
 	const { member, queuedMessages, queuedBytes, lost, missed } = traffic;
+	const newlyLost = lost - (lostAt(trail, now - HISTORY_MS, member) ?? lost);
 	const notes = [
 		...(events && now - events.at < RECENT_MS ? [eventsText(events, now)] : []),
-		...(lost > 0 ? [WHAT_IS_LOST] : []),
+		...(newlyLost > 0 ? [`It has not acknowledged ${plural(newlyLost, 'message')} in the last minute.`] : []),
 	];
 	const note = notes.join(' ') || undefined;
 	return {
-		mark: missed > 0 || note ? 'warning' : 'alive',
+		mark: note ? 'warning' : 'alive',
 		name: member,
 		cells: [
 			figure(memberRate(trail, now, member, 'sentPerS')),

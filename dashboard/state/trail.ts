@@ -43,6 +43,11 @@ export function memberRate(trail: Trail, now: number, name: string, field: 'sent
 	return meanOf(recent, ({ members }) => members.find(({ member }) => member === name)?.[field] ?? null);
 }
 
+/** The total of lost messages for a member, in its first sample from that time on. */
+export function lostAt(trail: Trail, since: number, name: string): number | undefined {
+	return trail.flatMap(({ at, members }) => (at < since ? [] : members)).find(({ member }) => member === name)?.lost;
+}
+
 /** Weights each value by the time until the next sample, because an idle node sends fewer samples. */
 function meanOf<T extends { readonly at: number }>(
 	samples: readonly T[],

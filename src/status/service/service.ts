@@ -110,8 +110,8 @@ export interface LiveTraffic {
 }
 
 /**
- * The 20 topics that were used most since the previous sample, sorted by their use since the start, so that rows keep
- * their places. `total` is the number of topics that the node counts separately, at most 256.
+ * The 20 topics that were used most since the previous sample, the busiest first.
+ * `total` is the number of topics that the node counts separately, at most 256.
  */
 export interface LiveTopics extends ListExcerpt<LiveTopicActivity & { readonly topic: string }> {
 	/** The sum of all topics, including those without a row. */

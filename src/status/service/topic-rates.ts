@@ -17,7 +17,6 @@ export function liveTopics(now: TopicsStatus, before: TopicsStatus | undefined, 
 	const rows = topics
 		.sort((a, b) => b.lately - a.lately || b.total - a.total)
 		.slice(0, ROWS_MAX)
-		.sort((a, b) => b.total - a.total)
 		.map(({ counts, recent }) => ({ topic: label(counts.topic), ...activity(counts, recent, elapsedMs) }));
 	const all = activity(now.total, before && increase(now.total, before.total), elapsedMs);
 	return { all, total: topics.length, rows };
