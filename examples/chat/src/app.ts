@@ -46,6 +46,17 @@ export function createApp({ mesh, log, io, limit, topics }: Parts): FastifyInsta
 			return { topic };
 		});
 	});
+	io.on('connection', (socket) =>
+		socket.on('topic', (reply: unknown) => {
+			if (typeof reply !== 'function') return;
+			const { room } = socket.handshake.auth;
+			const isHit = topics.has(room);
+			topics.get(room).then(
+				(text) => reply({ text, isHit }),
+				(error) => log.error(error, 'a topic was not read'),
+			);
+		}),
+	);
 
 	// These have no authentication: keep them from the public at your load balancer.
 	collectDefaultMetrics();
