@@ -27,7 +27,9 @@ const stalls = $derived(dashboard.snapshot?.health.overloaded && dashboard.snaps
 const conditions = $derived([dashboard.snapshot?.conditions ?? [], dashboard.snapshot?.otherConditions ?? []].flat());
 const condition = $derived(conditions.map(({ code, member }) => `${code} ${member}`).join());
 const moment = $derived(momentOf(dashboard.snapshot?.playback));
-const localKey = $derived([dashboard.snapshot?.node.startedAt, moment, stalls, condition, dashboard.verdict.kind].join(' '));
+const localKey = $derived(
+	[dashboard.snapshot?.node.startedAt, moment, stalls, condition, dashboard.verdict.kind].join(' '),
+);
 // Reload the explanation when the selection, the member's state or the situation of the local node changes.
 const reloadKey = $derived(
 	name === undefined ? '' : [name, stateWords, member?.since, member?.deadAt, member?.Incarnation, localKey].join(' '),

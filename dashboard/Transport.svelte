@@ -79,7 +79,9 @@ function look(value: string): void {
 
 <section aria-label="Playback">
 	<b title={record?.title}>{record?.title ?? 'Playback'}</b>
-	<button type="button" class="play" onclick={() => dashboard.togglePause()}>{playback.playing ? 'Pause' : 'Play'}</button>
+	<button type="button" class="play" onclick={() => dashboard.togglePause()}>
+		{playback.playing ? 'Pause' : 'Play'}
+	</button>
 	<button type="button" onclick={() => send({ step: true })}>Next state change</button>
 	<select
 		aria-label="Speed"

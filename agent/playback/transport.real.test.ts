@@ -93,6 +93,14 @@ describe.each([
 		expect(transport.state.positionMs).toBeLessThan(7_500);
 	});
 
+	it('reports the target of a seek as its position, also between two steps of the replay', async () => {
+		const transport = await started(make(), { startMs: 18_000 });
+		transport.command({ seekMs: 17_950 });
+		expect(transport.state).toMatchObject({ positionMs: 17_950, seeking: true });
+		await arrived(transport);
+		expect(transport.state.positionMs).toBe(17_950);
+	});
+
 	it('plays at the set speed, stops at the end, and restarts on the next play', async () => {
 		const transport = await started(make(), { startMs: 15_000, speed: 100 });
 		transport.command({ play: true });
@@ -101,6 +109,7 @@ describe.each([
 		expect(transport.state.positionMs).toBe(transport.state.durationMs);
 		transport.command({ speed: 1, play: true });
 		await until('it plays from the beginning', () => !transport.state.seeking && transport.state.positionMs < 10_000);
+		expect(transport.state.playing).toBe(true);
 		transport.command({ play: false });
 		const { positionMs } = transport.state;
 		await new Promise((resolve) => setImmediate(resolve));
@@ -133,6 +142,13 @@ describe('playback of a simulated run', () => {
 		transport.command({ seenFrom: 'n4' });
 		expect(transport.source.config.name).toBe('n4');
 		expect(transport.source.members).toHaveLength(6);
+	});
+
+	it('steps to the crash of the node whose view is shown', async () => {
+		const transport = await started(simulated(), { startMs: 7_000 });
+		transport.command({ seenFrom: 'n2', step: true });
+		await arrived(transport);
+		expect(transport.state).toMatchObject({ positionMs: 8_000, down: { cause: 'crashed', sinceMs: 8_000 } });
 	});
 
 	it('lists the members on which views differ, until they converge', async () => {

@@ -24,7 +24,9 @@ export interface TransportOptions {
 }
 
 /** The current seek or step. */
-type Goal = { readonly type: 'seek'; readonly toMs: number } | { readonly type: 'step'; readonly node: string; readonly after: number };
+type Goal =
+	| { readonly type: 'seek'; readonly toMs: number }
+	| { readonly type: 'step'; readonly node: string; readonly after: number };
 
 const BEFORE_FIRST_MS = 2_000;
 

@@ -21,6 +21,17 @@ describe('dashboard reducer', () => {
 		expect(jumped.offsetMs).toBe(60_000);
 	});
 
+	it('stays at the previous moment of a playback until a seek has arrived', () => {
+		const view = { durationMs: 9_000, playing: false, speed: 1, seenFrom: 'a', everyone: false, differing: [] };
+		const at = (board: Board, ms: number, seeking: boolean): Board => {
+			const playback = { ...view, positionMs: 7_000, seeking };
+			return take(board, { kind: 'snapshot', snapshot: { ...snapshot, at: ms, playback } }, AT);
+		};
+		const underWay = at(at(at(EMPTY_BOARD, 8_000, false), 1_000, true), 5_000, true);
+		expect(underWay.held?.snapshot.at).toBe(8_000);
+		expect(at(underWay, 7_000, false)).toMatchObject({ held: undefined, snapshot: { at: 7_000 } });
+	});
+
 	it('applies deltas and ignores those before the first snapshot', () => {
 		const gone = take(first, { kind: 'delta', delta: { at: AT + 250, seq: 101, gone: ['b'] } }, AT);
 		expect(gone.snapshot?.members.map(({ ID }) => ID)).toEqual(['a']);

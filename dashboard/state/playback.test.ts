@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { LivePlayback } from '../../src/status/index.ts';
-import { markPath, playedTo, viewShares } from './playback.ts';
+import { type LivePlayback, positionText } from '../../src/status/index.ts';
+import { markPath, parsePosition, playedTo, viewShares } from './playback.ts';
 
 const PLAYBACK: LivePlayback = {
 	positionMs: 5_000,
@@ -31,6 +31,22 @@ describe('playback clock', () => {
 	it('extrapolates at most 400 ms past the last document', () => {
 		expect(playedTo(1_000, PLAYBACK, 60_000)).toBe(5_000);
 		expect(playedTo(1_000, PLAYBACK, -5)).toBe(1_000);
+	});
+});
+
+describe('a position', () => {
+	it.each([
+		[0, '0:00.0'],
+		[479_700, '7:59.7'],
+		[600_000, '10:00.0'],
+		[7_200_400, '2:00:00.4'],
+		[90_061_000, '25:01:01.0'],
+	])('of %i ms is written and read as %s', (ms, text) => {
+		expect([positionText(ms), parsePosition(text)]).toEqual([text, ms]);
+	});
+
+	it('can be typed in seconds, but not in words', () => {
+		expect([' 95 ', '', '-1', '1:', '2m'].map(parsePosition)).toEqual([95_000, ...Array(4).fill(undefined)]);
 	});
 });
 

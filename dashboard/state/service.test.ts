@@ -115,12 +115,17 @@ describe('messages by member', () => {
 		expect(rowsOf('Messages by member', idle, trail)?.[0]?.cells.slice(0, 2)).toEqual(['0.9', '0']);
 	});
 
-	it('say what the column Lost counts, below a member with losses', () => {
-		const messages = all(TRAFFIC, { ...TRAFFIC, member: 'c', lost: 1 });
-		expect(rowsOf('Messages by member', { messages })).toMatchObject([
-			{ mark: 'alive', note: undefined },
-			{ mark: 'warning', note: expect.stringMatching(/since the start .* not acknowledged, including requests/) },
-		]);
+	it('warn for a minute after a loss, and keep the total', () => {
+		const withLost = (lost: number): LiveService => ({ ...withTopic({}), messages: all({ ...TRAFFIC, lost }) });
+		const rowAfter = (seconds: number): Row | undefined => {
+			const trail = trailOf(withLost(1), ...Array.from({ length: seconds }, () => withLost(4)));
+			return rowsOf('Messages by member', withLost(4), trail)?.[0];
+		};
+		expect(rowAfter(60)).toMatchObject({
+			mark: 'warning',
+			note: 'It has not acknowledged 3 messages in the last minute.',
+		});
+		expect(rowAfter(61)).toMatchObject({ mark: 'alive', note: undefined, cells: { 3: '4' } });
 	});
 
 	it('set the size of a queue apart from its length', () => {

@@ -149,6 +149,55 @@ describe.runIf(hasChromium && hasService())('the demonstration', () => {
 		expect([...problems, ...newcomer.problems]).toEqual([]);
 	});
 
+	it('keeps a draft of the topic, and shows the true topic while the user is rate-limited', async () => {
+		const { demo, browser, balancer } = await startDemo();
+		const user = 'operator-of-the-payments-gateway-in-production-12';
+		const { page, problems } = await visit(browser, `${balancer}?user=${user}`);
+		const topic = page.getByLabel('Topic');
+		const left = (count: number): Promise<void> =>
+			page.getByText(new RegExp(`^${count} of 30 requests left`)).waitFor();
+		await page.getByText(`${user} on chat-1`).waitFor();
+		await topic.fill('Deploys');
+		await topic.press('Enter');
+		await left(29);
+		await topic.fill('A draft');
+		demo.child.stdin!.write('1');
+		await page.getByText(/ on chat-[23]$/).waitFor();
+		expect(await topic.inputValue()).toBe('A draft');
+
+		await page.getByText('chat-1 down').waitFor();
+		for (const count of [19, 9, 0]) {
+			await page.getByRole('button', { name: 'Make 10 requests' }).click();
+			await left(count);
+		}
+		await topic.press('Enter');
+		await page.getByText('The topic was not set (Too Many Requests): A draft').waitFor();
+		expect(await topic.inputValue()).toBe('Deploys');
+		await page.reload();
+		await expect.poll(() => topic.inputValue(), SHOWN).toBe('Deploys');
+
+		const input = page.getByLabel('Message');
+		for (const text of ['  ', ...Array.from({ length: 4 }, () => 'word '.repeat(199))]) {
+			await input.fill(text);
+			await input.press('Enter');
+		}
+		await expect.poll(() => messagesOf(page), SHOWN).toEqual(Array(4).fill(expect.stringContaining('word')));
+		await page.setViewportSize({ width: 1_000, height: 400 });
+		await page.evaluate(`document.querySelector('#messages').scrollTop = 0`);
+		const other = await visit(browser, `${balancer}?user=`);
+		await page.getByText(/^guest-\w+ has joined/).waitFor();
+		expect(await page.evaluate(`document.querySelector('#messages').scrollTop`)).toBe(0);
+
+		for (const [query, reason] of [
+			[`user=${'x'.repeat(65)}`, 'a name of 1 to 64 characters'],
+			['room=..', 'cannot be part of a URL'],
+		] as const) {
+			await other.page.goto(`${balancer}?${query}`);
+			await other.page.getByText(reason).waitFor();
+		}
+		expect([...problems, ...other.problems]).toEqual([]);
+	});
+
 	it.runIf(hasTools('the keys of the chat demonstration', 'tmux'))(
 		'takes keys without Enter, also after a process has exited',
 		async () => {
@@ -179,9 +228,9 @@ describe.runIf(hasChromium && hasService())('the demonstration', () => {
 		await shows('#status').toBe('ada on chat-1');
 		await shows('#servers').toBe('chat-1 your connection chat-2 running chat-3 running');
 		await makeRequests();
-		await shows('#reads').toMatch(/^(chat-\d 1 from the database, [23] from memory ?){3}$/);
-		await shows('#remaining').toMatch(/^1\d of 30 requests left/);
-		await shows('#reports').toMatch(/ran on chat-\d, and counted 1 online/);
+		await shows('#reads').toMatch(/^(chat-\d 1 from the database, [2-4] from memory ?){3}$/);
+		await shows('#remaining').toMatch(/^20 of 30 requests left/);
+		await shows('#reports').toMatch(/ran on chat-\d, and counted 1 connected to any room/);
 
 		demo.child.stdin!.write('1');
 		await shows('#servers').toMatch(/^chat-1 down .*your connection/);
@@ -193,6 +242,7 @@ describe.runIf(hasChromium && hasService())('the demonstration', () => {
 		await makeRequests();
 		await makeRequests();
 		await shows('#remaining').toMatch(/^0 of 30/);
+		await makeRequests();
 		await shows('#requests').toMatch(/429$/);
 		expect([await axeViolations(page), problems]).toEqual([[], []]);
 

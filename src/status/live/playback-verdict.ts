@@ -15,7 +15,10 @@ export function positionText(positionMs: number): string {
 export function nodeDown({ playback }: LiveSnapshot): Verdict | undefined {
 	if (!playback?.down) return undefined;
 	const { cause, sinceMs } = playback.down;
-	const fate = cause === 'not-started' ? ['has not started yet.'] : [cause === 'crashed' ? dead(cause) : cause, ` at ${positionText(sinceMs)}.`];
+	const fate =
+		cause === 'not-started'
+			? ['has not started yet.']
+			: [cause === 'crashed' ? dead(cause) : cause, ` at ${positionText(sinceMs)}.`];
 	return {
 		kind: 'disconnected',
 		line: [member(playback.seenFrom), ' ', ...fate],

@@ -89,7 +89,7 @@ it('computes the rates and the latency of a topic between samples, also after it
 	expect(rowAfter(600_000, { sent: 30 })).toMatchObject({ messagesPerS: null });
 });
 
-it('selects the topics that are busy now, and sorts them by their totals', () => {
+it('selects the topics that are busy now, the busiest first', () => {
 	const topicsWith = (sent: number): Pick<MessagesStatus, 'topics'> => {
 		const former = Array.from({ length: 100 }, (_, i) => ({ ...UNUSED, topic: `t${i}`, sent: 1_000 + i }));
 		return { topics: { total: UNUSED, busiest: [{ ...UNUSED, topic: 'new', sent }, ...former] } };
@@ -99,7 +99,7 @@ it('selects the topics that are busy now, and sorts them by their totals', () =>
 	expect(sampler.sample.service?.topics).toMatchObject({ total: 101, rows: { length: 20, 19: { topic: 't80' } } });
 	source.clock += 1_000;
 	source.messages = { ...NONE, ...topicsWith(2) };
-	expect(sampler.sample.service?.topics?.rows).toMatchObject({ 0: { topic: 't99' }, 19: { topic: 'new' } });
+	expect(sampler.sample.service?.topics?.rows).toMatchObject({ 0: { topic: 'new' }, 1: { topic: 't99' } });
 });
 
 it('calls a topic of the library by its title in a condition, and by its name in the data', () => {
