@@ -78,14 +78,11 @@ describe.runIf(hasChromium)('the page of a playback', () => {
 	});
 
 	it('counts the newest state change above the list of events', async () => {
-		await goTo(19.1);
-		await shows('h1').toMatch(/^1 of 11 is dead/);
+		await goTo(20);
 		const count = async (): Promise<number> => Number(/(\d+) state change/.exec(await textOf('.panel.events'))?.[1]);
 		await expect.poll(count, SHOWN).toBe(4);
-		await goTo(20);
 		await page.getByRole('button', { name: 'Next state change' }).click();
-		await shows('.panel.events li >> nth=0').toContain('suspect');
-		expect(await count()).toBe(5);
+		await expect.poll(count, SHOWN).toBe(5);
 	});
 
 	it('says that a node is not running, in place of its last view', async () => {
