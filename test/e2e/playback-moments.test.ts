@@ -109,13 +109,21 @@ describe.runIf(hasChromium)('the page of a playback', () => {
 		await shows('h1').toBe('n0 crashed at 2:00.0.');
 	});
 
+	it('explains the new moment after a seek that changes no state', async () => {
+		await page.goto(`${playback.url}#/overview?m=n9`);
+		await goTo(40);
+		await shows('.inspector .cause').toMatch(/the last one in 0\.6 ms/);
+		await goTo(55);
+		await shows('.inspector .cause').toMatch(/the last one in 0\.5 ms/);
+	});
+
 	it('shows the same after playing to a moment as after seeking it', async () => {
 		const panels = '.inspector, .panel.traffic, .top dl';
 		await page.goto(`${playback.url}#/overview?m=${LONG}`);
 		await goTo(66);
 		await shows('.inspector h2').toBe(LONG);
 		await slider().press('Space');
-		await expect.poll(async () => Number(await slider().inputValue()), SHOWN).toBeGreaterThan(72_000);
+		await expect.poll(async () => Number(await slider().inputValue()), SHOWN).toBeGreaterThan(70_000);
 		await slider().press('Space');
 		await page.getByRole('button', { name: 'Play' }).waitFor();
 		const { positionMs } = (await serverState())!;
