@@ -53,10 +53,7 @@ describe.runIf(hasChromium)('the page of a playback', () => {
 		directory = await mkdtemp(join(tmpdir(), 'longbow-moments-'));
 		const file = join(directory, 'run.json');
 		await writeFile(file, JSON.stringify(SCENARIO));
-		[playback, browser] = await Promise.all([
-			startPlayback(['sim', '--scenario', file, '--open']),
-			openBrowser(),
-		]);
+		[playback, browser] = await Promise.all([startPlayback(['sim', '--scenario', file, '--open']), openBrowser()]);
 		const headers = { 'Content-Type': 'application/json' };
 		await fetch(`${playback.url}api/v1/playback`, { method: 'POST', headers, body: '{"speed":3}' });
 		({ page, problems } = await visit(browser, playback.url));
