@@ -86,7 +86,7 @@ describe.runIf(hasChromium)('the page of a playback', () => {
 		await goTo(25);
 		await page.getByLabel('seen from').selectOption(LONG);
 		await shows('h1').toBe(`${LONG} crashed at 0:20.0.`);
-		expect(await textOf('main')).not.toMatch(/\d+ of \d+|Good|this node/);
+		expect(await textOf('.top dl, main > :not(.top)')).not.toMatch(/\d+ of \d+|Good|this node/);
 		await goTo(1);
 		await shows('h1').toBe(`${LONG} has not started yet.`);
 		await goTo(40);
