@@ -7,7 +7,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { setTimeout } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { quantile } from '../src/status/index.ts';
+import { quantile } from '../src/base/index.ts';
 import { crashAmongBusy } from '../test/support/busy-crash.ts';
 import { buildBaseline } from './support/baseline.ts';
 import { type MemberMessage, type MemberRole, runMember, type Work } from './support/busy-member.ts';

@@ -3,8 +3,9 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import { seededRandom } from '../src/base/index.ts';
 import { createMesh, type Mesh } from '../src/mesh/index.ts';
-import { Kind, seededRandom, totalTraffic } from '../src/swim/index.ts';
+import { Kind, totalTraffic } from '../src/swim/index.ts';
 import { runCluster, type TestCluster } from '../src/testing/index.ts';
 import { channelHubOf } from '../test/support/cut-paths.ts';
 import { holdsWithin, until } from '../test/support/until.ts';

@@ -1,8 +1,8 @@
 // Repeats the Lifeguard experiment, and compares the false deaths with those of plain SWIM.
 
 import { parseArgs } from 'node:util';
+import { seededRandom, shuffle } from '../src/base/index.ts';
 import { type Cluster, type HostOptions, hostName, type SimHost } from '../src/sim/index.ts';
-import { seededRandom, shuffle } from '../src/swim/index.ts';
 import { clusterWith } from '../test/support/without.ts';
 import { editsOf, VARIANTS, type Variant } from '../test/support/without-list.ts';
 import { Report, type Row, round, spread } from './support/report.ts';

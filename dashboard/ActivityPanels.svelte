@@ -1,6 +1,6 @@
 <!-- The rate and the latency of all topics together, since the page was opened. -->
 <script lang="ts">
-import { msText } from '../src/status/index.ts';
+import { msText } from '../src/base/index.ts';
 import { niceAbove } from './draw/index.ts';
 import Panel from './Panel.svelte';
 import { dashboard } from './state/dashboard.svelte.ts';

@@ -9,7 +9,8 @@ let ranAt = $state.raw(0);
 </script>
 
 <script lang="ts">
-import { doctorSummary, splitAdvice } from '../src/status/index.ts';
+import { splitAdvice } from '../src/base/index.ts';
+import { doctorSummary } from '../src/status/index.ts';
 import CopyLine from './CopyLine.svelte';
 import Glyph from './Glyph.svelte';
 import { dashboard } from './state/dashboard.svelte.ts';

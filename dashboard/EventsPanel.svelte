@@ -1,6 +1,6 @@
 <!-- The latest events that fit the panel, newest first. -->
 <script lang="ts">
-import { plural } from '../src/status/index.ts';
+import { plural } from '../src/base/index.ts';
 import Choice from './Choice.svelte';
 import EventRow, { rowHeight } from './EventRow.svelte';
 import Panel from './Panel.svelte';

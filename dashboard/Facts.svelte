@@ -1,6 +1,7 @@
 <!-- A two-column list of a member's properties. -->
 <script lang="ts">
-import { type LiveMember, spanText } from '../src/status/index.ts';
+import { spanText } from '../src/base/index.ts';
+import type { LiveMember } from '../src/status/index.ts';
 import { dashboard } from './state/dashboard.svelte.ts';
 import { tripText } from './state/field.ts';
 

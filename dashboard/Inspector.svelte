@@ -1,7 +1,8 @@
 <!-- Shows the state, likely cause and evidence for the selected member (by default, the most urgent problem). -->
 <script lang="ts">
 import { untrack } from 'svelte';
-import { ageText, leftText, shellWord, type WhyDocument } from '../src/status/index.ts';
+import { ageText, leftText, shellWord } from '../src/base/index.ts';
+import type { WhyDocument } from '../src/status/index.ts';
 import { STATE_NAMES } from '../src/swim/index.ts';
 import CopyLine from './CopyLine.svelte';
 import { probePathsHeight } from './draw/index.ts';

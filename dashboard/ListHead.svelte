@@ -1,7 +1,7 @@
 <!-- A list header: title, match count and a filter that is stored in the URL. -->
 <script lang="ts">
 import type { Snippet } from 'svelte';
-import { countText, plural } from '../src/status/index.ts';
+import { countText, plural } from '../src/base/index.ts';
 import { dashboard } from './state/dashboard.svelte.ts';
 
 interface Props {

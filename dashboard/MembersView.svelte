@@ -1,6 +1,7 @@
 <!-- The Members view: a sortable, filterable table of all members. -->
 <script lang="ts">
-import { agoText, type LiveMember, leftText, percentText } from '../src/status/index.ts';
+import { agoText, leftText, percentText } from '../src/base/index.ts';
+import type { LiveMember } from '../src/status/index.ts';
 import { STATE_NAMES, State } from '../src/swim/index.ts';
 import Glyph from './Glyph.svelte';
 import Inspector from './Inspector.svelte';

@@ -1,6 +1,7 @@
 <!-- Draws the hash ring as a circle, coloured by owner. A click selects the owner. -->
 <script lang="ts">
-import { countText, type LiveSnapshot } from '../src/status/index.ts';
+import { countText } from '../src/base/index.ts';
+import type { LiveSnapshot } from '../src/status/index.ts';
 import { STATE_NAMES } from '../src/swim/index.ts';
 import Canvas from './Canvas.svelte';
 import { drawRing, type RingHits, ringBinAt, ringText, type Size } from './draw/index.ts';

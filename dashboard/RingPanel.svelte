@@ -1,6 +1,7 @@
 <!-- The ring panel: key ownership, balance, and the keys that would move if the selected member died. -->
 <script lang="ts">
-import { checkFailureOf, checkFailureText, countText, percentText, plural } from '../src/status/index.ts';
+import { countText, percentText, plural } from '../src/base/index.ts';
+import { checkFailureOf, checkFailureText } from '../src/status/index.ts';
 import Panel from './Panel.svelte';
 import RingCircle from './RingCircle.svelte';
 import RingShares from './RingShares.svelte';

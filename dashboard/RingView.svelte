@@ -1,6 +1,6 @@
 <!-- The Ring view: the full-size circle, all shares, a key lookup, and the members whose view differs. -->
 <script lang="ts">
-import { percentText, plural, spanText } from '../src/status/index.ts';
+import { percentText, plural, spanText } from '../src/base/index.ts';
 import { State } from '../src/swim/index.ts';
 import { fingerprintText } from './draw/index.ts';
 import MemberTable from './MemberTable.svelte';

@@ -1,6 +1,7 @@
 <!-- A member's tooltip: full name, state and round-trip time. -->
 <script lang="ts">
-import { type LiveMember, percentText } from '../src/status/index.ts';
+import { percentText } from '../src/base/index.ts';
+import type { LiveMember } from '../src/status/index.ts';
 import { STATE_NAMES } from '../src/swim/index.ts';
 import Glyph from './Glyph.svelte';
 import { dashboard } from './state/dashboard.svelte.ts';

@@ -21,8 +21,8 @@ export async function bundleAgent(root) {
 			['ring', /src\/ring\/index\.ts$/],
 			['status', /(src\/status\/index|agent\/daemon\/log-line)\.ts$/],
 			['client', /src\/serve\/flight\/client\.ts$/],
-			// Includes the rest of swim and status, so that `sim`, `replay` and `monitor` do not load the HTTP server.
-			['node', /(src\/mesh\/index|agent\/daemon\/(tls|providers))\.ts$|src\/(swim|status)\//],
+			// Includes the rest of base, swim and status, so that `sim`, `replay` and `monitor` do not load the HTTP server.
+			['node', /(src\/mesh\/index|agent\/daemon\/(tls|providers))\.ts$|src\/(base|swim|status)\//],
 			['http', /src\/serve\/http\/server\.ts$/],
 			['agent', /agent\/cli\/run-agent\.ts$/],
 		],

@@ -1,7 +1,8 @@
 // Formats the doctor's report: one line per check; for problems also the reason and what to try.
 
+import { durationText } from '../../src/base/index.ts';
 import type { CheckReport, DoctorReport } from '../../src/serve/doctor/index.ts';
-import { durationText, doctorSummary as summaryOf } from '../../src/status/index.ts';
+import { doctorSummary as summaryOf } from '../../src/status/index.ts';
 import type { MemberState } from '../../src/swim/index.ts';
 import { printable, type Terminal } from './terminal.ts';
 

@@ -1,7 +1,7 @@
 // The `doctor` command: lets an agent diagnose itself and its network, and prints the findings.
 
+import { withAddr } from '../../src/base/index.ts';
 import { CHECK_IDS, type CheckId, type DoctorReport } from '../../src/serve/doctor/index.ts';
-import { withAddr } from '../../src/status/index.ts';
 import { readConfig } from '../config/index.ts';
 import { agentClient } from './client.ts';
 import type { Command, Invocation } from './command.ts';

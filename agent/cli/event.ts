@@ -1,7 +1,7 @@
 // The `event` command: broadcasts a user event, or prints the events that members send.
 
+import { plural, shellWord } from '../../src/base/index.ts';
 import type { HeardMessage, PublishAnswer } from '../../src/serve/actions/index.ts';
-import { plural, shellWord } from '../../src/status/index.ts';
 import { type AgentClient, agentClient } from './client.ts';
 import type { Command, Invocation } from './command.ts';
 import { usageError, warn } from './errors.ts';

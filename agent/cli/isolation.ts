@@ -1,6 +1,7 @@
 // Asks a node why it has no peers, for the commands whose own response does not say so.
 
-import { conditionText, hidesPeers, type InfoObject, printable, sentence } from '../../src/status/index.ts';
+import { printable } from '../../src/base/index.ts';
+import { conditionText, hidesPeers, type InfoObject, sentence } from '../../src/status/index.ts';
 import type { AgentClient } from './client.ts';
 import type { Invocation } from './command.ts';
 import { CliError } from './errors.ts';

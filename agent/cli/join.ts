@@ -1,8 +1,7 @@
 // The `join` command: makes the agent contact more peers.
 
+import { durationText, formatAddress, plural } from '../../src/base/index.ts';
 import type { JoinResult } from '../../src/serve/actions/index.ts';
-import { durationText, plural } from '../../src/status/index.ts';
-import { formatAddress } from '../../src/swim/index.ts';
 import { agentClient } from './client.ts';
 import type { Command } from './command.ts';
 import { type Column, tableLines } from './table.ts';

@@ -1,7 +1,7 @@
 // Table rows for `keys list`: on which members each key is installed, primary or missing.
 
+import { listText } from '../../src/base/index.ts';
 import type { KeysResult } from '../../src/serve/actions/index.ts';
-import { listText } from '../../src/status/index.ts';
 import { type Column, tableLines } from './table.ts';
 import { MAX_NAMES, printable, type Terminal } from './terminal.ts';
 

@@ -1,7 +1,7 @@
 // The `keys` command: lists, installs, activates and removes gossip keys, on one agent or on every live member.
 
+import { plural } from '../../src/base/index.ts';
 import type { KeyOperation, KeysResult } from '../../src/serve/actions/index.ts';
-import { plural } from '../../src/status/index.ts';
 import { duration } from '../config/index.ts';
 import { agentClient, flagValue } from './client.ts';
 import type { Command, Invocation } from './command.ts';

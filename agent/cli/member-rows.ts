@@ -1,6 +1,7 @@
 // Table rows for members: sorted by state, with the columns that all member tables share.
 
-import { durationText, type MemberObject, type MemberView, marksText, rttText } from '../../src/status/index.ts';
+import { durationText, rttText } from '../../src/base/index.ts';
+import { type MemberObject, type MemberView, marksText } from '../../src/status/index.ts';
 import { isLive, type MemberState, STATE_NAMES } from '../../src/swim/index.ts';
 import type { Column } from './table.ts';
 import { GLYPHS } from './terminal.ts';

@@ -1,6 +1,6 @@
 // Parses a point in the past: a time of day, a full timestamp, or an age.
 
-import { parseRfc3339, rfc3339 } from '../../src/status/index.ts';
+import { parseRfc3339, rfc3339 } from '../../src/base/index.ts';
 import { duration, type Kind } from '../config/index.ts';
 
 const AGES = duration(0, 3_650 * 86_400_000);

@@ -1,6 +1,6 @@
 // The address at which a command reaches a server on its own host.
 
-import { ipBytes } from '../../src/swim/index.ts';
+import { ipBytes } from '../../src/base/index.ts';
 import type { HostPort } from '../config/index.ts';
 
 /** Replaces the wildcard host of a listen address. */

@@ -1,6 +1,7 @@
 // The `replay` command: replays the journal of a node and shows what it knew at any point in time.
 
-import { durationText, PLAYBACK_SPEEDS, rfc3339, withoutKubectl } from '../../src/status/index.ts';
+import { durationText, rfc3339 } from '../../src/base/index.ts';
+import { PLAYBACK_SPEEDS, withoutKubectl } from '../../src/status/index.ts';
 import { type MemberState, STATE_NAMES } from '../../src/swim/index.ts';
 import { duration, integer, readValue } from '../config/index.ts';
 import { fileChunks } from '../playback/file-chunks.ts';

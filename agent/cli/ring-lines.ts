@@ -1,6 +1,7 @@
 // Formats the hash ring: how many members have the same ring, and how others differ.
 
-import { durationText, listText, plural, type RingDifference, type RingObject } from '../../src/status/index.ts';
+import { durationText, listText, plural } from '../../src/base/index.ts';
+import type { RingDifference, RingObject } from '../../src/status/index.ts';
 import { printable } from './terminal.ts';
 
 /** Number of shown hex digits, of 16. */

@@ -1,7 +1,7 @@
 // Connection errors that are specific to embedded nodes.
 
+import { shellWord } from '../../src/base/index.ts';
 import type { FlightError } from '../../src/serve/actions/index.ts';
-import { shellWord } from '../../src/status/index.ts';
 import { CliError } from './errors.ts';
 
 const DOCS = 'docs/observability.md';

@@ -1,7 +1,7 @@
 // The `tags` command: shows the tags of the agent, or changes them while it runs.
 
+import { shellWord } from '../../src/base/index.ts';
 import type { TagsAnswer } from '../../src/serve/actions/index.ts';
-import { shellWord } from '../../src/status/index.ts';
 import { RESERVED_TAGS, WEIGHT_TAG } from '../../src/swim/index.ts';
 import { agentClient } from './client.ts';
 import type { Command } from './command.ts';

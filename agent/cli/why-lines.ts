@@ -1,14 +1,7 @@
 // Formats the `why` output: conclusion, evidence (oldest first), state of this node, next steps.
 
-import {
-	durationText,
-	scoreText,
-	type TimelineKind,
-	type TimelineLine,
-	timesText,
-	type WhyDocument,
-	withAddr,
-} from '../../src/status/index.ts';
+import { durationText, scoreText, timesText, withAddr } from '../../src/base/index.ts';
+import type { TimelineKind, TimelineLine, WhyDocument } from '../../src/status/index.ts';
 import type { MemberState } from '../../src/swim/index.ts';
 import { printable, type Terminal } from './terminal.ts';
 

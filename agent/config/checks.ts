@@ -1,8 +1,9 @@
 // Checks that settings fit together: each value may be valid alone but conflict with another.
 
+import { ipBytes, utf8 } from '../../src/base/index.ts';
 import { labelSelectorProblem } from '../../src/discovery/index.ts';
 import { isWildcard } from '../../src/net/index.ts';
-import { Admission, ipBytes, utf8 } from '../../src/swim/index.ts';
+import { Admission } from '../../src/swim/index.ts';
 import { quotedValue } from './config-error.ts';
 import { formatDuration } from './duration.ts';
 import { formatHostPort, type HostPort, splitHostPort } from './kinds.ts';

@@ -1,6 +1,6 @@
 // Parses JSON with comments and trailing commas.
 
-import { afterJsonToken, type JsonLimits, jsonSizeProblem } from '../../src/swim/index.ts';
+import { afterJsonToken, type JsonLimits, jsonSizeProblem } from '../../src/base/index.ts';
 
 /** A pattern to remove wherever it occurs outside a string. `first` is the first character of every match. */
 interface Removable {

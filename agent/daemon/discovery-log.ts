@@ -1,9 +1,8 @@
 // Logs the results and problems of discovery whenever they change.
 
+import { type Address, formatAddress, plural } from '../../src/base/index.ts';
 import type { DiscoveryHealth, Mesh } from '../../src/mesh/index.ts';
 import { canReach, isLoopback, isOwnHost } from '../../src/net/index.ts';
-import { plural } from '../../src/status/index.ts';
-import { type Address, formatAddress } from '../../src/swim/index.ts';
 import type { Log } from './log.ts';
 
 const POLL_MS = 1_000;

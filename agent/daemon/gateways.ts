@@ -1,7 +1,7 @@
 // Finds the default gateways of this host, from which a container gets the connections to its published ports.
 
 import { readFile } from 'node:fs/promises';
-import { ipText } from '../../src/swim/index.ts';
+import { ipText } from '../../src/base/index.ts';
 
 /** Interface, destination, gateway, four other columns, and mask. */
 const IPV4_DEFAULT = /^\S+\t0{8}\t(\w{8})(?:\t\w+){4}\t0{8}\t/gm;

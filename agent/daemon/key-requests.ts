@@ -1,8 +1,9 @@
 // Handles MeshKeys requests: lists or changes the keyring. Answers contain only the ids of keys.
 
+import { utf8 } from '../../src/base/index.ts';
 import type { Mesh } from '../../src/mesh/index.ts';
 import { FlightError, type KeysRequest, type KeysResult } from '../../src/serve/actions/index.ts';
-import { utf8, WireError } from '../../src/swim/index.ts';
+import { WireError } from '../../src/swim/index.ts';
 import { type Keyring, keyId } from '../../src/wire/index.ts';
 import { parseKeysFile } from '../config/index.ts';
 import { keyringOf } from './keys.ts';

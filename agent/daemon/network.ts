@@ -1,10 +1,10 @@
 // Adapts the agent to the host's network: waits for an address at boot, binds `::` if IPv6 is needed, and resolves names.
 
 import { setTimeout as delay } from 'node:timers/promises';
+import { ipBytes } from '../../src/base/index.ts';
 import { isHostName, nameProblem, type Resolve, systemResolve } from '../../src/discovery/index.ts';
 import { resolveOwnNames } from '../../src/mesh/index.ts';
 import { defaultAdvertiseHost, defaultBindHost, isLoopback, isWildcard, systemRoutes } from '../../src/net/index.ts';
-import { ipBytes } from '../../src/swim/index.ts';
 import { CliError } from '../cli/errors.ts';
 import { type AgentConfig, type LoadedConfig, type OptionName, splitHostPort } from '../config/index.ts';
 import type { Log } from './log.ts';

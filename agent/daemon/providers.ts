@@ -1,12 +1,12 @@
 // Creates the discovery providers from the configuration.
 
+import { listText } from '../../src/base/index.ts';
 import {
 	createDnsDiscovery,
 	createKubernetesDiscovery,
 	createStaticDiscovery,
 	type Discovery,
 } from '../../src/discovery/index.ts';
-import { listText } from '../../src/status/index.ts';
 import type { AgentConfig, ProviderName } from '../config/index.ts';
 
 type GossipConfig = AgentConfig['gossip'];

@@ -2,8 +2,8 @@
 
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
+import { shellWord } from '../../src/base/index.ts';
 import type { ClientTls } from '../../src/serve/flight/index.ts';
-import { shellWord } from '../../src/status/index.ts';
 import { CliError } from '../cli/errors.ts';
 import { type AgentConfig, quotedValue, readTextFile } from '../config/index.ts';
 import type { ServerTls } from '../flight/options.ts';

@@ -1,15 +1,8 @@
 // Logs packets and streams that this node cannot read: it lacks a key, or another program sends them.
 
+import { listText, plural } from '../../src/base/index.ts';
 import type { Mesh } from '../../src/mesh/index.ts';
-import {
-	asVariable,
-	hostsOf,
-	listText,
-	plural,
-	REJECTION_CAUSES,
-	type RejectionCause,
-	rejectionCause,
-} from '../../src/status/index.ts';
+import { asVariable, hostsOf, REJECTION_CAUSES, type RejectionCause, rejectionCause } from '../../src/status/index.ts';
 import type { Keyring } from '../../src/wire/index.ts';
 import { ringText } from './keys.ts';
 import type { Log } from './log.ts';

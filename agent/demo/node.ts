@@ -4,9 +4,9 @@ import { type ChildProcess, fork, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
+import { textEnd } from '../../src/base/index.ts';
 import { callAction } from '../../src/serve/flight/index.ts';
 import type { MemberObject, RingObject } from '../../src/status/index.ts';
-import { textEnd } from '../../src/swim/index.ts';
 
 export interface NodePorts {
 	readonly gossip: number;

@@ -1,7 +1,7 @@
 // Runs the demo: starts three agents, prints what happens to them, and handles key presses.
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { plural, shellWord } from '../../src/status/index.ts';
+import { plural, shellWord } from '../../src/base/index.ts';
 import { CliError } from '../cli/errors.ts';
 import { memberColumns, memberRows } from '../cli/member-rows.ts';
 import { tableLines } from '../cli/table.ts';

@@ -1,9 +1,9 @@
 // Checks the options of `startAgent`, and combines them with the variables of the process.
 
 import { hostname } from 'node:os';
+import { quote, rejectUnknownOptions } from '../../src/base/index.ts';
 import { type AgentOptions, checkOptions } from '../../src/mesh/index.ts';
 import { withoutSecrets } from '../../src/redaction/index.ts';
-import { quote, rejectUnknownOptions } from '../../src/swim/index.ts';
 import {
 	ConfigError,
 	type LoadedConfig,

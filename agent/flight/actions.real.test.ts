@@ -1,9 +1,9 @@
 // The response of each action, and its errors for invalid requests.
 
 import { afterEach, describe, expect, it } from 'vitest';
+import type { Address } from '../../src/base/index.ts';
 import type { DiscoveryHealth } from '../../src/discovery/index.ts';
 import type { MemberObject } from '../../src/status/index.ts';
-import type { Address } from '../../src/swim/index.ts';
 import { COMMANDS, callFlight as call, closeAll, serveFlight as serve } from '../../test/support/flight-server.ts';
 import { testMember, testSource } from '../../test/support/status-source.ts';
 

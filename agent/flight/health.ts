@@ -7,7 +7,7 @@ import {
 	status,
 	type UntypedServiceImplementation,
 } from '@grpc/grpc-js';
-import { textStart } from '../../src/swim/index.ts';
+import { textStart } from '../../src/base/index.ts';
 import type { Connections } from './connections.ts';
 
 interface Request {

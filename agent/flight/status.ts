@@ -1,8 +1,8 @@
 // Converts errors of actions to error responses of gRPC, and makes the message of every response safe to send.
 
 import { ServerInterceptingCall, type ServerInterceptor, type StatusObject } from '@grpc/grpc-js';
+import { label, printable } from '../../src/base/index.ts';
 import { STATUS_NAMES, toFlightError } from '../../src/serve/actions/index.ts';
-import { label, printable } from '../../src/status/index.ts';
 
 /** The message travels percent-encoded in a header, and many gRPC clients accept only 8 KiB of headers. */
 const ENCODED_BYTES_MAX = 7_200;

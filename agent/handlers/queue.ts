@@ -1,6 +1,7 @@
 // Decides when event handlers run: in the order of the events, and otherwise concurrently.
 
-import { formatAddress, type Member } from '../../src/swim/index.ts';
+import { formatAddress } from '../../src/base/index.ts';
+import type { Member } from '../../src/swim/index.ts';
 import type { EventHandler } from '../config/index.ts';
 import { deferred } from '../daemon/deferred.ts';
 import type { HandledEvent, MemberEvent, MessageEvent } from './event.ts';

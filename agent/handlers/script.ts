@@ -3,8 +3,8 @@
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { Readable, Writable } from 'node:stream';
+import { textEnd } from '../../src/base/index.ts';
 import { withPlainUrls } from '../../src/redaction/index.ts';
-import { textEnd } from '../../src/swim/index.ts';
 
 export type Outcome =
 	/** `output` is truncated to its last `OUTPUT_BYTES_MAX` bytes. */

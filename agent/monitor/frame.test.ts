@@ -1,7 +1,8 @@
 // Rendering and key handling of the monitor, without a terminal.
 
 import { describe, expect, it } from 'vitest';
-import { clock as clockOf, type LiveSnapshot } from '../../src/status/index.ts';
+import { clock as clockOf } from '../../src/base/index.ts';
+import type { LiveSnapshot } from '../../src/status/index.ts';
 import { AT, liveMember, liveSnapshot, stateEvent, suspect } from '../../test/support/live-snapshot.ts';
 import { frame } from './frame.ts';
 import { probeLine } from './members.ts';

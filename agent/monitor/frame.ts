@@ -1,6 +1,7 @@
 // Renders a frame of the monitor. A pure function of the state, the terminal size and the time.
 
-import { type Clock, type LiveSnapshot, plural } from '../../src/status/index.ts';
+import { type Clock, plural } from '../../src/base/index.ts';
+import type { LiveSnapshot } from '../../src/status/index.ts';
 import { ageText } from '../cli/member-rows.ts';
 import { gridLines, headerRow, inOrder, memberRow, rowLayout, STATE_COLUMNS, stateOf } from './members.ts';
 import { eventLines, panelLines } from './panels.ts';

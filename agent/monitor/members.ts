@@ -1,6 +1,7 @@
 // Members in the monitor: one row each, suspects first; in large clusters a grid with one mark each.
 
-import { type LiveMember, MARKS, markRttMs, rttText } from '../../src/status/index.ts';
+import { rttText } from '../../src/base/index.ts';
+import { type LiveMember, MARKS, markRttMs } from '../../src/status/index.ts';
 import { type MemberState, STATE_NAMES } from '../../src/swim/index.ts';
 import { ageText, percent, RANK } from '../cli/member-rows.ts';
 import { countdown, fitted, type Line, type Piece, piece, right, stateWord } from './text.ts';

@@ -1,6 +1,7 @@
 // Text panels of the monitor: ring, events, keys, and answers of the agent.
 
-import { type Clock, type EventObject, type LiveSnapshot, plural, stateChangeText } from '../../src/status/index.ts';
+import { type Clock, plural } from '../../src/base/index.ts';
+import { type EventObject, type LiveSnapshot, stateChangeText } from '../../src/status/index.ts';
 import { STATE_NAMES } from '../../src/swim/index.ts';
 import { percent } from '../cli/member-rows.ts';
 import type { MonitorState } from './state.ts';

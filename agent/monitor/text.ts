@@ -1,6 +1,6 @@
 // Lines of the monitor: pieces of text with a style, so that widths can be measured before colours are added.
 
-import { durationText } from '../../src/status/index.ts';
+import { durationText } from '../../src/base/index.ts';
 import type { MemberState } from '../../src/swim/index.ts';
 import { GLYPHS, type Paint, printable, STATE_PAINT } from '../cli/terminal.ts';
 

@@ -1,7 +1,8 @@
 // Replays a journal up to its end or an earlier point, and returns its log lines and the final state.
 
+import { rfc3339 } from '../../src/base/index.ts';
 import type { RingShare } from '../../src/ring/index.ts';
-import { type MemberObject, memberObjects, rfc3339, type WhyDocument, whyDocument } from '../../src/status/index.ts';
+import { type MemberObject, memberObjects, type WhyDocument, whyDocument } from '../../src/status/index.ts';
 import type { MemberState, MeshEvent } from '../../src/swim/index.ts';
 import type { Terminal } from '../cli/terminal.ts';
 import { textLine } from '../daemon/log-line.ts';

@@ -1,5 +1,6 @@
 // `sim --hunt`: simulates with different seeds until the time is up or an invariant breaks, then minimizes the failing run.
 
+import { durationText, plural } from '../../src/base/index.ts';
 import {
 	type Failure,
 	type HuntClass,
@@ -10,7 +11,6 @@ import {
 	WEATHER_CLASSES,
 	weatherText,
 } from '../../src/sim/index.ts';
-import { durationText, plural } from '../../src/status/index.ts';
 import type { Invocation } from '../cli/command.ts';
 import { cut } from '../cli/table.ts';
 import type { Terminal } from '../cli/terminal.ts';

@@ -1,5 +1,6 @@
 // Prints the result of a run: random choices, both phases, measurements and violations.
 
+import { durationText, plural } from '../../src/base/index.ts';
 import {
 	type Fault,
 	type SimSummary,
@@ -8,7 +9,6 @@ import {
 	type Violation,
 	weatherText,
 } from '../../src/sim/index.ts';
-import { durationText, plural } from '../../src/status/index.ts';
 import { GLYPHS, type Terminal } from '../cli/terminal.ts';
 import type { SimRequest } from './flags.ts';
 import type { Measured } from './measure.ts';

@@ -1,7 +1,7 @@
 // Shows the progress of a simulation: one updated line on a terminal, a new line every ten seconds elsewhere.
 
+import { durationText, plural } from '../../src/base/index.ts';
 import type { SimProgress } from '../../src/sim/index.ts';
-import { durationText, plural } from '../../src/status/index.ts';
 import { cut } from '../cli/table.ts';
 import type { Terminal } from '../cli/terminal.ts';
 

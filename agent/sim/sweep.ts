@@ -1,7 +1,7 @@
 // `sim --sweep`: repeats a run with different values of one setting.
 
+import { durationText, plural } from '../../src/base/index.ts';
 import { type Fault, hostName, type SweepPoint, sweepReportHtml, weatherText } from '../../src/sim/index.ts';
-import { durationText, plural } from '../../src/status/index.ts';
 import type { Invocation } from '../cli/command.ts';
 import { type Column, tableLines } from '../cli/table.ts';
 import { applyNumbers, type SimRequest } from './flags.ts';

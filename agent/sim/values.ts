@@ -1,6 +1,6 @@
 // Parses the values of `sim` flags and writes them as a command line that repeats the run.
 
-import { shellWord } from '../../src/status/index.ts';
+import { shellWord } from '../../src/base/index.ts';
 import type { Invocation } from '../cli/command.ts';
 import { ConfigError, duration, integer, type Kind } from '../config/index.ts';
 

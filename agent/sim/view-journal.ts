@@ -1,5 +1,6 @@
 // `sim --out`: writes the journal of one node, from its first start until it stops or the run ends.
 
+import { shellWord } from '../../src/base/index.ts';
 import {
 	DEFAULT_JOURNAL_BYTES,
 	encodeRecord,
@@ -8,7 +9,6 @@ import {
 	Recorder,
 } from '../../src/journal/index.ts';
 import type { Cluster, Observer, SimHost } from '../../src/sim/index.ts';
-import { shellWord } from '../../src/status/index.ts';
 import type { Instant, MeshEvent } from '../../src/swim/index.ts';
 import { CliError } from '../cli/errors.ts';
 import { writeOutput } from './report-file.ts';

@@ -2,23 +2,19 @@
 
 import { createSocket, type Socket } from 'node:dgram';
 import { setTimeout } from 'node:timers/promises';
+import { type Address, formatAddress, ipBytes, ipText, utf8 } from '../../src/base/index.ts';
 import { Cluster, type SimHost } from '../../src/sim/index.ts';
 import {
 	type Accusation,
-	type Address,
 	EXTENSION_TAG,
-	formatAddress,
 	type Identity,
 	IdentityPool,
 	type IndirectPing,
-	ipBytes,
-	ipText,
 	KnownMembers,
 	type PacketHandler,
 	type Ping,
 	RULES_VERSION,
 	resolveConfig,
-	utf8,
 } from '../../src/swim/index.ts';
 import { createCodec } from '../../src/wire/index.ts';
 

@@ -1,6 +1,7 @@
 // A state machine with 100 peers and sample packets, to measure packet handling without sockets.
 
-import { Memberlist, resolveConfig, seededRandom } from '../../src/swim/index.ts';
+import { seededRandom } from '../../src/base/index.ts';
+import { Memberlist, resolveConfig } from '../../src/swim/index.ts';
 import { createCodec } from '../../src/wire/index.ts';
 
 const PEERS = 100;

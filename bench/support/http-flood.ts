@@ -2,7 +2,7 @@
 
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { randomBelow, seededRandom } from '../../src/swim/index.ts';
+import { randomBelow, seededRandom } from '../../src/base/index.ts';
 import { LIMIT } from './limited-server.ts';
 import { HOST } from './message-systems.ts';
 

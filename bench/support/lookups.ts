@@ -1,9 +1,10 @@
 // A real node with announced members, and the CPU time of lookups on it.
 
+import { utf8 } from '../../src/base/index.ts';
 import { createMesh, type Member } from '../../src/mesh/index.ts';
 import type { MeshNode } from '../../src/mesh/mesh-node.ts';
 import { MemoryNetwork } from '../../src/net/index.ts';
-import { IdentityPool, utf8 } from '../../src/swim/index.ts';
+import { IdentityPool } from '../../src/swim/index.ts';
 import { createCodec } from '../../src/wire/index.ts';
 import { spread } from './report.ts';
 

@@ -1,6 +1,6 @@
 // Draws the RTT heat map on a logarithmic scale, with dotted p50 and p99 lines and a row of unanswered probes.
 
-import { countText, msText } from '../../src/status/index.ts';
+import { countText, msText } from '../../src/base/index.ts';
 import { ramp } from './colour.ts';
 import { clamp, linear, logarithmic, type Scale } from './scale.ts';
 import { drawTimeAxis, type TimeSpan } from './time-axis.ts';

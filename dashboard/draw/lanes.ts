@@ -1,6 +1,6 @@
 // Draws state changes over time: one lane per member, below a strip that counts suspect and dead members.
 
-import { plural, spanText } from '../../src/status/index.ts';
+import { plural, spanText } from '../../src/base/index.ts';
 import type { MemberState } from '../../src/swim/index.ts';
 import { mix } from './colour.ts';
 import { fitted } from './names.ts';

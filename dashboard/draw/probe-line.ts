@@ -1,6 +1,6 @@
 // A sparkline of a member's latest RTTs, newest on the right, with a tick for each unanswered probe.
 
-import { median } from '../../src/status/index.ts';
+import { median } from '../../src/base/index.ts';
 import { clamp } from './scale.ts';
 import type { Box, Pen } from './types.ts';
 

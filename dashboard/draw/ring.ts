@@ -1,6 +1,6 @@
 // Draws the hash ring in three muted shades by owner, and highlights the selected member's arcs.
 
-import { countText, percentText, plural } from '../../src/status/index.ts';
+import { countText, percentText, plural } from '../../src/base/index.ts';
 import { mix } from './colour.ts';
 import { clamp } from './scale.ts';
 import { font, type Tokens } from './tokens.ts';

@@ -1,6 +1,6 @@
 // Draws each owner's share relative to the fair share: as dots, or as a histogram for many owners.
 
-import { plural } from '../../src/status/index.ts';
+import { plural } from '../../src/base/index.ts';
 import { mix } from './colour.ts';
 import { clamp, linear, snap } from './scale.ts';
 import { font, type Tokens } from './tokens.ts';

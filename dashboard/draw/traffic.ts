@@ -1,6 +1,6 @@
 // Draws the local node's traffic, sent above the axis and received below, with a breakdown by message type.
 
-import { countText, rateText } from '../../src/status/index.ts';
+import { countText, rateText } from '../../src/base/index.ts';
 import { faded, mix } from './colour.ts';
 import { clamp, linear, niceAbove, type Scale } from './scale.ts';
 import type { TimeSpan } from './time-axis.ts';

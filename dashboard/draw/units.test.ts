@@ -9,7 +9,7 @@ import {
 	plural,
 	rateText,
 	spanText,
-} from '../../src/status/index.ts';
+} from '../../src/base/index.ts';
 import { commonPrefix, fitted } from './names.ts';
 import { clamp, linear, logarithmic, niceAbove, snap, timeTicks } from './scale.ts';
 import { clockText } from './time-axis.ts';

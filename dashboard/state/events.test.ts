@@ -1,7 +1,8 @@
 // Rows of the event list.
 
 import { expect, it } from 'vitest';
-import { clock, type EventObject } from '../../src/status/index.ts';
+import { clock } from '../../src/base/index.ts';
+import type { EventObject } from '../../src/status/index.ts';
 import { eventText, isVerdict, latestEvents, matchingEvents, statesOf } from './events.ts';
 
 const at = '2026-11-22T14:02:32.004Z';

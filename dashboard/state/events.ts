@@ -1,6 +1,7 @@
 // Classifies, formats and filters events for the event lists.
 
-import { type Clock, type EventObject, type LiveMember, stateChangeText, type WallMs } from '../../src/status/index.ts';
+import type { Clock } from '../../src/base/index.ts';
+import { type EventObject, type LiveMember, stateChangeText, type WallMs } from '../../src/status/index.ts';
 import type { MemberState } from '../../src/swim/index.ts';
 import type { Route } from './route.ts';
 import { pageText } from './words.ts';

@@ -1,6 +1,7 @@
 // The tables of the Service view for jobs and for the latest runs of schedules.
 
-import { ageText, type ListExcerpt, type LiveJob, type LiveRun, msText, sentence } from '../../src/status/index.ts';
+import { ageText, msText } from '../../src/base/index.ts';
+import { type ListExcerpt, type LiveJob, type LiveRun, sentence } from '../../src/status/index.ts';
 import { type Mark, type Row, sizeText, type Table, type Viewer } from './service-table.ts';
 
 const RUNS_MAX = 20;

@@ -1,16 +1,7 @@
 // The tables of the Service view for messages: by topic and by member.
 
-import {
-	ageText,
-	agoText,
-	bytesText,
-	type LiveMissedMessages,
-	type LiveService,
-	type LiveTraffic,
-	libraryTitle,
-	msText,
-	plural,
-} from '../../src/status/index.ts';
+import { ageText, agoText, bytesText, msText, plural } from '../../src/base/index.ts';
+import { type LiveMissedMessages, type LiveService, type LiveTraffic, libraryTitle } from '../../src/status/index.ts';
 import { figure, type Row, sizeText, type Table, type Viewer } from './service-table.ts';
 import { AVERAGE_MS, averages, lostAt, memberRate, ratePlot, seriesOf } from './trail.ts';
 

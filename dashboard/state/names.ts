@@ -1,6 +1,6 @@
 // Escapes the characters in names that change the direction of text, and restores them for requests to the node.
 
-import { printable } from '../../src/status/index.ts';
+import { printable } from '../../src/base/index.ts';
 
 const DIRECTION = /\p{Bidi_Control}/gu;
 const ESCAPED_DIRECTION = /\\u\{(61c|200[ef]|202[a-e]|206[6-9])\}/g;

@@ -1,6 +1,7 @@
 // Playback support: the clock, seek bar marks, combined views and commands.
 
-import { type LivePlayback, type PlaybackCommand, type PlaybackMark, wholeSecond } from '../../src/status/index.ts';
+import { wholeSecond } from '../../src/base/index.ts';
+import type { LivePlayback, PlaybackCommand, PlaybackMark } from '../../src/status/index.ts';
 import type { ViewShare } from '../draw/index.ts';
 
 /** Limit of clock extrapolation. Documents arrive every 250 ms; running further ahead would cause backward jumps. */

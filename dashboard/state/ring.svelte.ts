@@ -1,8 +1,9 @@
 // The ring data for the page, recomputed by a worker when the ring or the selection changes.
 
 import { untrack } from 'svelte';
+import { plural } from '../../src/base/index.ts';
 import { type RingSteps, type Takeover, weightOf } from '../../src/ring/index.ts';
-import { type LiveMember, type LiveSnapshot, plural } from '../../src/status/index.ts';
+import type { LiveMember, LiveSnapshot } from '../../src/status/index.ts';
 import { State } from '../../src/swim/index.ts';
 import type { SharesData } from '../draw/index.ts';
 import type { Dashboard } from './dashboard.svelte.ts';

@@ -1,13 +1,7 @@
 // Builds the RTT and traffic chart data from the node's per-second samples.
 
-import {
-	type LiveBytes,
-	type LiveChange,
-	type LiveSecond,
-	MARKS,
-	markRttMs,
-	wholeSecond,
-} from '../../src/status/index.ts';
+import { wholeSecond } from '../../src/base/index.ts';
+import { type LiveBytes, type LiveChange, type LiveSecond, MARKS, markRttMs } from '../../src/status/index.ts';
 import type { HeatBucket, TrafficData, TrafficPoint } from '../draw/index.ts';
 
 const DECADES = 3;

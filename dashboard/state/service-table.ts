@@ -1,6 +1,7 @@
 // The model of a table of the Service view.
 
-import { type Clock, countText, type ListExcerpt, plural } from '../../src/status/index.ts';
+import { type Clock, countText, plural } from '../../src/base/index.ts';
+import type { ListExcerpt } from '../../src/status/index.ts';
 import type { Plot, Trail } from './trail.ts';
 
 /** `none`: nothing has happened, or the outcome is not known. */

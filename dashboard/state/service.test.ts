@@ -1,7 +1,8 @@
 // The tables and figures of the Service view, and the history of topics behind them.
 
 import { describe, expect, it } from 'vitest';
-import { clock, type LiveJob, type LiveService, type LiveTopicActivity } from '../../src/status/index.ts';
+import { clock } from '../../src/base/index.ts';
+import type { LiveJob, LiveService, LiveTopicActivity } from '../../src/status/index.ts';
 import { liveSnapshot } from './samples.ts';
 import { serviceFigures, serviceTables } from './service.ts';
 import type { Row, Viewer } from './service-table.ts';

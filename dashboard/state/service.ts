@@ -1,6 +1,7 @@
 // Turns the service of a node into the tables and the five figures of the Service view.
 
-import { agoText, type ListExcerpt, type LiveService, libraryTitle, msText, plural } from '../../src/status/index.ts';
+import { agoText, msText, plural } from '../../src/base/index.ts';
+import { type ListExcerpt, type LiveService, libraryTitle } from '../../src/status/index.ts';
 import { jobsTable, runsTable } from './job-tables.ts';
 import { membersTable, RECENT_MS, topicsTable } from './message-tables.ts';
 import { figure, type Row, sizeText, type Table, type Viewer } from './service-table.ts';

@@ -1,7 +1,8 @@
 // Tests the formatting of evidence for the inspector.
 
 import { describe, expect, it } from 'vitest';
-import { clock, type WhyDocument } from '../../src/status/index.ts';
+import { clock } from '../../src/base/index.ts';
+import type { WhyDocument } from '../../src/status/index.ts';
 import { isLater, pathsOf, stepsOf } from './why.ts';
 
 const at = (second: string): string => `2026-11-22T14:02:${second}Z`;

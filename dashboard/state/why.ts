@@ -1,6 +1,7 @@
 // Converts a `why` document into the inspector's timeline and probe diagram.
 
-import type { Clock, TimelineLine, WhyDocument } from '../../src/status/index.ts';
+import type { Clock } from '../../src/base/index.ts';
+import type { TimelineLine, WhyDocument } from '../../src/status/index.ts';
 import type { MemberState } from '../../src/swim/index.ts';
 import type { ProbePaths } from '../draw/index.ts';
 import { capital, pageText } from './words.ts';

@@ -1,7 +1,7 @@
 // Times and durations as the page writes them.
 
 import { describe, expect, it } from 'vitest';
-import { clock } from '../../src/status/index.ts';
+import { clock } from '../../src/base/index.ts';
 import { pageText } from './words.ts';
 
 const AT = Date.parse('2026-11-22T14:02:32.004Z');

@@ -1,6 +1,6 @@
 // Reformats the node's terminal-style text for the page.
 
-import type { Clock } from '../../src/status/index.ts';
+import type { Clock } from '../../src/base/index.ts';
 
 const RFC3339 = /\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d+)?Z/g;
 const DURATION = /(?<![\w.:-])(?:\d+(?:\.\d+)?(?:ms|[dhms]))+(?![\w-])/g;

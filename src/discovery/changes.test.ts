@@ -1,7 +1,7 @@
 // How often the address list of a provider is built, and when its reader receives it.
 
 import { afterEach, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
-import type { Address } from '../swim/index.ts';
+import type { Address } from '../base/index.ts';
 import { changes } from './changes.ts';
 
 beforeEach(() => void vi.useFakeTimers());

@@ -1,6 +1,6 @@
 // Yields the address list of a provider to one reader, first as soon as it exists and then whenever it changes.
 
-import { type Address, formatAddress } from '../swim/index.ts';
+import { type Address, formatAddress } from '../base/index.ts';
 import { childController } from './child-controller.ts';
 import { Latest } from './latest.ts';
 

@@ -1,6 +1,6 @@
 // The interface of discovery providers, which find the first peers. They only suggest addresses and never remove members.
 
-import type { Address } from '../swim/index.ts';
+import type { Address } from '../base/index.ts';
 
 /**
  * | code | when | what to do |

@@ -2,7 +2,7 @@
 
 import { afterEach, expect, it, vi } from 'vitest';
 import { startNameServer } from '../../test/support/name-server.ts';
-import { seededRandom } from '../swim/index.ts';
+import { seededRandom } from '../base/index.ts';
 import { createDnsDiscovery } from './dns.ts';
 import * as retry from './retry.ts';
 

@@ -4,7 +4,7 @@ import { Resolver } from 'node:dns/promises';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { type NameServer, startNameServer } from '../../test/support/name-server.ts';
 import { until } from '../../test/support/until.ts';
-import { formatAddress, seededRandom } from '../swim/index.ts';
+import { formatAddress, seededRandom } from '../base/index.ts';
 import { type Discovery, isResolving, recheck } from './discovery.ts';
 import { createDnsDiscovery } from './dns.ts';
 import { DnsQueries } from './dns-queries.ts';

@@ -1,7 +1,7 @@
 // The pod table: which pods are peers, their addresses, and updates by lists and watch events.
 
 import { describe, expect, it } from 'vitest';
-import { formatAddress } from '../swim/index.ts';
+import { formatAddress } from '../base/index.ts';
 import { type Pod, PodTable, peerAddress, usedFields } from './kubernetes-pods.ts';
 
 const RULE = { portName: 'gossip', defaultPort: 7946 };

@@ -1,7 +1,7 @@
 // Delays between discovery queries: fixed after success, growing after failures, with jitter.
 
 import { randomInt } from 'node:crypto';
-import type { Random } from '../swim/index.ts';
+import type { Random } from '../base/index.ts';
 import { clearTimeout, setTimeout } from '../timers/index.ts';
 
 export const RETRY_FIRST_MS = 500;

@@ -2,7 +2,7 @@
 
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { slowIt } from '../../test/support/slow.ts';
-import { type Address, formatAddress, seededRandom } from '../swim/index.ts';
+import { type Address, formatAddress, seededRandom } from '../base/index.ts';
 import { type Discovery, isResolving } from './discovery.ts';
 import { createStaticDiscovery, type Resolve } from './static.ts';
 

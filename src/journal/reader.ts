@@ -1,6 +1,7 @@
 // Reads a journal of format 3, line by line.
 
-import { DEFAULTS, type JsonLimits, jsonSizeProblem } from '../swim/index.ts';
+import { type JsonLimits, jsonSizeProblem } from '../base/index.ts';
+import { DEFAULTS } from '../swim/index.ts';
 import { FORMAT, type Header, type JournalRecord, startsLikeJournal } from './format.ts';
 import { JournalError } from './journal-error.ts';
 import { LINE_BYTES_MAX, linesOf } from './lines.ts';

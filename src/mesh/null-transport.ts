@@ -1,7 +1,7 @@
 // A transport that sends and receives nothing, for a dry run and for an agent whose gossip is disabled.
 
+import type { Address } from '../base/index.ts';
 import type { Transport } from '../net/index.ts';
-import type { Address } from '../swim/index.ts';
 
 export function nullTransport(address: Address): Transport {
 	return {

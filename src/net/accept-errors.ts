@@ -1,7 +1,7 @@
 // Keeps a failed `accept` from ending the process.
 
 import type { Server } from 'node:net';
-import type { WarningCode } from '../swim/index.ts';
+import type { WarningCode } from '../base/index.ts';
 
 /** Handles the errors of a listening server, which keeps listening. Warns once until a connection is accepted again. */
 export function warnOnAcceptErrors(server: Server, name: string): void {

@@ -2,7 +2,8 @@
 
 import { readFileSync } from 'node:fs';
 import type { NetworkInterfaceInfo } from 'node:os';
-import { Admission, ipText } from '../swim/index.ts';
+import { ipText } from '../base/index.ts';
+import { Admission } from '../swim/index.ts';
 
 /** The flags of each IPv6 address of a host, as in `linux/if_addr.h`. */
 export type AddressFlags = ReadonlyMap<string, number>;

@@ -1,7 +1,8 @@
 // Features specific to MemoryNetwork: custom scheduler, packet filter and limits.
 
 import { describe, expect, it } from 'vitest';
-import { type Address, type NetworkInput, randomBelow, seededRandom } from '../swim/index.ts';
+import { type Address, randomBelow, seededRandom } from '../base/index.ts';
+import type { NetworkInput } from '../swim/index.ts';
 import { MemoryNetwork, type MemoryNetworkOptions, type MemoryPacket } from './memory-transport.ts';
 import type { Transport } from './transport.ts';
 

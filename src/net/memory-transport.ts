@@ -1,14 +1,7 @@
 // In-memory transport for tests: a network of any number of nodes in one process.
 
-import {
-	type Address,
-	formatAddress,
-	ipBytes,
-	type NetworkInput,
-	type NetworkOutput,
-	quote,
-	type StreamId,
-} from '../swim/index.ts';
+import { type Address, formatAddress, ipBytes, quote } from '../base/index.ts';
+import type { NetworkInput, NetworkOutput, StreamId } from '../swim/index.ts';
 import { setImmediate } from '../timers/index.ts';
 import { countFault, type Faults } from './faults.ts';
 import { canonicalHost, isWildcard } from './interfaces.ts';

@@ -1,8 +1,8 @@
 // Opens counters: a node has one set of them for each name.
 
 import { Buffer } from 'node:buffer';
+import type { WarningCode } from '../base/index.ts';
 import { checkChannels, checkMesh, internalsOf, type Mesh, type NodeInternals, show } from '../mesh/index.ts';
-import type { WarningCode } from '../swim/index.ts';
 import type { Counters } from './api.ts';
 import { Host } from './host.ts';
 import { COUNTER_LIMITS } from './limits.ts';

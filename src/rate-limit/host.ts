@@ -1,8 +1,8 @@
 // What all counters of one node share: its clock, its ring, the recent delay, and one limit for their keys.
 
+import { countText, type WarningCode } from '../base/index.ts';
 import { internalsOf, type Mesh, type NodeInternals } from '../mesh/index.ts';
-import { countText, type RateLimitStatus } from '../status/index.ts';
-import type { WarningCode } from '../swim/index.ts';
+import type { RateLimitStatus } from '../status/index.ts';
 import { COUNTER_LIMITS } from './limits.ts';
 import { RecentDelay } from './recent-delay.ts';
 import { SharedRing } from './shared-ring.ts';

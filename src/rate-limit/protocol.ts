@@ -1,6 +1,6 @@
 // The requests of counters and their replies, as JSON. Each decoder throws a TypeError for anything else.
 
-import { utf8Text } from '../swim/index.ts';
+import { utf8Text } from '../base/index.ts';
 import type { Counter } from './api.ts';
 import { COUNTER_LIMITS } from './limits.ts';
 import type { Part, Parts } from './parts.ts';

@@ -2,7 +2,7 @@
 
 import { describe, expect, it, vi } from 'vitest';
 import { slowIt } from '../../test/support/slow.ts';
-import { type Random, seededRandom, utf8, xxHash32 } from '../swim/index.ts';
+import { type Random, seededRandom, utf8, xxHash32 } from '../base/index.ts';
 import { Circle, Walk } from './circle.ts';
 import { createHashRing, type HashRing } from './hash-ring.ts';
 import { MAX_POINTS, POINTS_PER_WEIGHT, pointCount, SEED_HIGH, SEED_LOW, thinningFor, writePoints } from './points.ts';

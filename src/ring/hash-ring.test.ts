@@ -1,7 +1,7 @@
 // Tests the public API of the ring: lookups, balance, key types and weights.
 
 import { describe, expect, it } from 'vitest';
-import { utf8 } from '../swim/index.ts';
+import { utf8 } from '../base/index.ts';
 import { createHashRing, type HashRing } from './hash-ring.ts';
 
 const KEYS = Array.from({ length: 2_000 }, (_, i) => `key-${i}`);

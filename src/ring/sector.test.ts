@@ -1,7 +1,7 @@
 // Compares a sector with a sorted list, including dense ranges, equal points and both ends.
 
 import { expect, it } from 'vitest';
-import { seededRandom } from '../swim/index.ts';
+import { seededRandom } from '../base/index.ts';
 import { Sector, STRIDE } from './sector.ts';
 
 type Point = readonly [high: number, low: number, slot: number];

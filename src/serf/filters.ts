@@ -1,6 +1,7 @@
 // Filters of a Serf query: whether it is meant for this node (serf query.go).
 
-import { utf8Text, WireError } from '../swim/index.ts';
+import { utf8Text } from '../base/index.ts';
+import { WireError } from '../swim/index.ts';
 import { fieldNames, MsgpackReader } from '../wire/index.ts';
 import { MAX_FILTERS } from './query-messages.ts';
 import { matches } from './regexp.ts';

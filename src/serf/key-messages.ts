@@ -1,6 +1,7 @@
 // Decodes Serf's key requests and encodes the responses; both are carried as query payloads.
 
-import { utf8, WireError } from '../swim/index.ts';
+import { utf8 } from '../base/index.ts';
+import { WireError } from '../swim/index.ts';
 import { fieldNames } from '../wire/index.ts';
 import { encode, readFields, SerfType } from './fields.ts';
 

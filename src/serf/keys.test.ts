@@ -1,7 +1,8 @@
 // Tests Serf's key queries against a keyring: their effects and error messages.
 
 import { describe, expect, it } from 'vitest';
-import { EMPTY, utf8, WireError } from '../swim/index.ts';
+import { EMPTY, utf8 } from '../base/index.ts';
+import { WireError } from '../swim/index.ts';
 import { fieldNames, Keyring, MsgpackReader, MsgpackWriter } from '../wire/index.ts';
 import { SerfType } from './fields.ts';
 import { answerKeyQuery } from './keys.ts';

@@ -1,6 +1,6 @@
 // Applies Serf's key queries to the keyring and encodes the responses (serf internal_query.go).
 
-import { EMPTY, sameBytes } from '../swim/index.ts';
+import { EMPTY, sameBytes } from '../base/index.ts';
 import type { Keyring } from '../wire/index.ts';
 import { decodeKeyRequest, encodeKeyResponse } from './key-messages.ts';
 

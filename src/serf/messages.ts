@@ -1,6 +1,6 @@
 // Encodes and decodes intents, user events and push/pull state (serf messages.go).
 
-import { EMPTY, utf8, utf8Text } from '../swim/index.ts';
+import { EMPTY, utf8, utf8Text } from '../base/index.ts';
 import { fieldNames, type MsgpackReader, type MsgpackWriter } from '../wire/index.ts';
 import { encode, readFields, readMap, readTime, SerfType, writeMap } from './fields.ts';
 

@@ -2,7 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { member, query, rig, state } from '../../test/support/serf-rig.ts';
-import { type Member, utf8 } from '../swim/index.ts';
+import { utf8 } from '../base/index.ts';
+import type { Member } from '../swim/index.ts';
 import { fieldNames, MsgpackWriter } from '../wire/index.ts';
 import { decodeState } from './messages.ts';
 import { UNANSWERED_MAX } from './queries.ts';

@@ -1,16 +1,7 @@
 // Encodes and decodes queries, responses and relayed responses (serf messages.go).
 
-import {
-	type Address,
-	compareBytes,
-	EMPTY,
-	ipBytes,
-	ipText,
-	type Member,
-	type MemberState,
-	utf8,
-	utf8Text,
-} from '../swim/index.ts';
+import { type Address, compareBytes, EMPTY, ipBytes, ipText, utf8, utf8Text } from '../base/index.ts';
+import type { Member, MemberState } from '../swim/index.ts';
 import { fieldNames, MsgpackReader, MsgpackWriter } from '../wire/index.ts';
 import { encode, readFields, readMap, readTime, SerfType, writeMap } from './fields.ts';
 

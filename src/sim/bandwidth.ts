@@ -1,6 +1,6 @@
 // Limited bandwidth: the queues in front of a host's network interface, which packets and TCP segments share.
 
-import { type Random, randomBelow } from '../swim/index.ts';
+import { type Random, randomBelow } from '../base/index.ts';
 import type { SimTime, TimeQueue } from './time-queue.ts';
 
 /** The length of a queue. TCP fills it and keeps the rest in its socket buffer; packets that do not fit are dropped. */

@@ -1,6 +1,6 @@
 // Lasting conditions of a simulated cluster: distant regions and regular pauses.
 
-import { type Random, utf8, xxHash32 } from '../swim/index.ts';
+import { type Random, utf8, xxHash32 } from '../base/index.ts';
 import type { Cluster } from './cluster.ts';
 import type { SimHost } from './host.ts';
 import type { LinkRule } from './network.ts';

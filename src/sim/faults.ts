@@ -1,6 +1,6 @@
 // Applies a fault history to a simulated cluster: starts the hosts and schedules each fault.
 
-import { type Address, type Random, seededRandom, utf8, xxHash32 } from '../swim/index.ts';
+import { type Address, type Random, seededRandom, utf8, xxHash32 } from '../base/index.ts';
 import type { Cluster, HostOptions } from './cluster.ts';
 import { pauseRegularly, regionsRule } from './conditions.ts';
 import { type Fault, hostName, type Return, SEED_HOSTS } from './history.ts';

@@ -1,7 +1,7 @@
 // Tests that generated fault histories are stable across releases, and that every fault has a description.
 
 import { describe, expect, it } from 'vitest';
-import { seededRandom } from '../swim/index.ts';
+import { seededRandom } from '../base/index.ts';
 import { drawHistory, type Fault } from './history.ts';
 import { WEATHERS } from './weather.ts';
 import { weatherText } from './weather-text.ts';

@@ -1,6 +1,6 @@
 // The fault history of a run: a list of plain values, from which shrinking can remove entries.
 
-import { type Random, randomBelow, shuffle } from '../swim/index.ts';
+import { type Random, randomBelow, shuffle } from '../base/index.ts';
 import type { SimTime } from './time-queue.ts';
 import type { Weather } from './weather.ts';
 

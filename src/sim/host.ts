@@ -1,6 +1,7 @@
 // A simulated host: its state machine, its clock, and its stalled or slow state.
 
-import type { Address, Input, Instant, Memberlist } from '../swim/index.ts';
+import type { Address } from '../base/index.ts';
+import type { Input, Instant, Memberlist } from '../swim/index.ts';
 import type { SimTime, TimeQueueTask } from './time-queue.ts';
 
 /** What a proxy does after accepting a connection for a host that is down: close it, or stay silent. */

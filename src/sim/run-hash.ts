@@ -1,6 +1,6 @@
 // The state hash of a run, used to check that two runs are identical byte for byte.
 
-import { xxHash32, xxHash32Words } from '../swim/index.ts';
+import { xxHash32, xxHash32Words } from '../base/index.ts';
 
 const numbers = new Float64Array(4);
 const words = new Int32Array(numbers.buffer);

@@ -1,6 +1,7 @@
 // Measures a run against the ground truth: detection, dissemination and join times, traffic, and a timeline.
 
-import { type Address, type Input, isLive, type MeshEvent } from '../swim/index.ts';
+import type { Address } from '../base/index.ts';
+import { type Input, isLive, type MeshEvent } from '../swim/index.ts';
 import type { Cluster } from './cluster.ts';
 import type { SimHost } from './host.ts';
 import type { Observer } from './observer.ts';

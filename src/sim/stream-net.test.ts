@@ -1,7 +1,7 @@
 // Tests simulated TCP connections with crashes, partitions, firewalls and proxies.
 
 import { describe, expect, it } from 'vitest';
-import { seededRandom } from '../swim/index.ts';
+import { seededRandom } from '../base/index.ts';
 import { Cluster, type HostOptions } from './cluster.ts';
 import type { SimHost } from './host.ts';
 import type { LinkRule } from './network.ts';

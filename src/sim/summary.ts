@@ -1,6 +1,6 @@
 // Summarizes a run by comparing its measurements with the expected bounds.
 
-import { durationText, plural } from '../status/index.ts';
+import { durationText, plural } from '../base/index.ts';
 import { type Config, resolveConfig, suspicionMinMs } from '../swim/index.ts';
 import type { HostOptions } from './cluster.ts';
 import type { SimReport } from './simulate.ts';

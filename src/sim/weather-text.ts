@@ -1,6 +1,6 @@
 // Describes a fault profile and history in one line, omitting disabled faults.
 
-import { durationText, plural, roughPercent } from '../status/index.ts';
+import { durationText, plural, roughPercent } from '../base/index.ts';
 import { FAULT_KINDS } from './fault-kinds.ts';
 import type { Fault } from './history.ts';
 import type { Weather } from './weather.ts';

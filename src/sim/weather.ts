@@ -1,6 +1,6 @@
 // Fault profiles (`Weather`): the rate of each kind of fault, with presets and a random generator.
 
-import { type Random, randomBelow } from '../swim/index.ts';
+import { type Random, randomBelow } from '../base/index.ts';
 import { CALM, type LinkWeather } from './network.ts';
 
 /** A fault profile: which faults occur in a run, and how often. Rates are events per minute; 0 disables a fault. */

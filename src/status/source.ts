@@ -1,17 +1,8 @@
 // The interface through which all views (metrics, Flight, HTTP, CLI) read the status of a node.
 
+import type { Address } from '../base/index.ts';
 import type { RingView } from '../ring/index.ts';
-import type {
-	Address,
-	Config,
-	Counters,
-	Instant,
-	Member,
-	MeshEvent,
-	RejectedSource,
-	Sizes,
-	ViewDigest,
-} from '../swim/index.ts';
+import type { Config, Counters, Instant, Member, MeshEvent, RejectedSource, Sizes, ViewDigest } from '../swim/index.ts';
 import type { EventLogView } from './event-log.ts';
 import type { Isolation, UnreachableAddress } from './isolation.ts';
 import type { DueTimeCounts, JobStatus } from './job-status.ts';

@@ -1,7 +1,7 @@
 // Interface for an application on top of the protocol, such as Serf's events and queries. Called synchronously in
 // `step`.
 
-import type { Address } from './address.ts';
+import type { Address } from '../base/index.ts';
 import type { Member } from './member.ts';
 
 /**

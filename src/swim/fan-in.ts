@@ -1,6 +1,6 @@
 // Limits how many members send to one node at once.
 
-import { type Random, randomBelow } from './random.ts';
+import { type Random, randomBelow } from '../base/index.ts';
 
 /** Half of the 32 packets that Node.js reads per turn. The other half is left for probes and gossip. */
 export const FAN_IN_MAX = 16;

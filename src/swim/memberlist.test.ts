@@ -2,12 +2,12 @@
 
 import { describe, expect, it, vi } from 'vitest';
 import { recordOf } from '../../test/support/machine-context.ts';
+import { utf8 } from '../base/bytes.ts';
+import { seededRandom } from '../base/random.ts';
 import { createCodec } from '../wire/index.ts';
-import { utf8 } from './bytes.ts';
 import { resolveConfig } from './config.ts';
 import type { Delegate, DelegateHost } from './delegate.ts';
 import { Memberlist } from './memberlist.ts';
-import { seededRandom } from './random.ts';
 import { addressOf, IdentityPool } from './state/identity.ts';
 
 const config = resolveConfig({ name: 'n0' });

@@ -1,6 +1,6 @@
 // Recognises the events of tag changes, which a healthy cluster can emit without end.
 
-import { sameAddress } from './address.ts';
+import { sameAddress } from '../base/index.ts';
 import type { MeshEvent } from './io.ts';
 
 /** Whether the event updates a member that has kept its address. */

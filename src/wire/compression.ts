@@ -1,6 +1,7 @@
 // The compressed message `09 {Algo, Buf}` of memberlist (util.go: compressPayload).
 
-import { MessageType, type OwnBytes, WireError } from '../swim/index.ts';
+import type { OwnBytes } from '../base/index.ts';
+import { MessageType, WireError } from '../swim/index.ts';
 import { COMPRESS } from './fields.ts';
 import { compress, decompress } from './lzw.ts';
 import { MsgpackReader } from './msgpack-reader.ts';

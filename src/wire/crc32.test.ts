@@ -2,7 +2,7 @@
 
 import { crc32 as zlibCrc32 } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { utf8 } from '../swim/index.ts';
+import { utf8 } from '../base/index.ts';
 import { crc32 } from './crc32.ts';
 
 describe('crc32', () => {

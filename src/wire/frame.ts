@@ -1,6 +1,7 @@
 // Encrypted stream messages: `0a | uint32 length | encrypted message` (memberlist net.go: encryptLocalState).
 
-import { MessageType, type OwnBytes, WireError } from '../swim/index.ts';
+import type { OwnBytes } from '../base/index.ts';
+import { MessageType, WireError } from '../swim/index.ts';
 import type { Keyring } from './keyring.ts';
 
 export const FRAME_HEADER_BYTES = 5;

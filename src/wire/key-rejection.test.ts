@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { RecordedStream } from '../../test/support/recorded-stream.ts';
-import { utf8Text } from '../swim/index.ts';
+import { utf8Text } from '../base/index.ts';
 import { type CodecOptions, createCodec } from './codec.ts';
 import { FRAME_HEADER_BYTES, openFrame } from './frame.ts';
 import { Keyring } from './keyring.ts';

@@ -1,6 +1,7 @@
 // The two fixed responses that tell a dialer that it has the right label, but not the right key (X40: rejected nodes).
 
-import { MessageType, utf8, WireError } from '../swim/index.ts';
+import { utf8 } from '../base/index.ts';
+import { MessageType, WireError } from '../swim/index.ts';
 import type { ByteSource, Reading } from './byte-source.ts';
 import { WIRE_LIMITS } from './limits.ts';
 import type { StreamOptions } from './stream-options.ts';

@@ -2,7 +2,8 @@
 
 import { createCipheriv } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { utf8, WireError } from '../swim/index.ts';
+import { utf8 } from '../base/index.ts';
+import { WireError } from '../swim/index.ts';
 import { type KeyChange, Keyring, keyId } from './keyring.ts';
 
 const key = (fill: number, length = 16): Uint8Array => new Uint8Array(length).fill(fill);

@@ -1,7 +1,8 @@
 // Tests the encoding and checking of the label header.
 
 import { describe, expect, it } from 'vitest';
-import { EMPTY, utf8, WireError } from '../swim/index.ts';
+import { EMPTY, utf8 } from '../base/index.ts';
+import { WireError } from '../swim/index.ts';
 import { afterLabel, labelBytes, labelHeader } from './label.ts';
 
 const blue = labelBytes('blue');

@@ -1,6 +1,7 @@
 // The label header `f4 | length | label`, which separates clusters that share a network (memberlist label.go).
 
-import { EMPTY, MessageType, textStart, utf8, utf8Text, WireError } from '../swim/index.ts';
+import { EMPTY, textStart, utf8, utf8Text } from '../base/index.ts';
+import { MessageType, WireError } from '../swim/index.ts';
 
 const MAX_LABEL_BYTES = 255;
 /** Part of an unexpected label that is shown in errors. */

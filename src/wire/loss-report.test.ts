@@ -1,7 +1,8 @@
 // Tests that loss reports survive encoding, and that truncated ones are rejected.
 
 import { expect, it } from 'vitest';
-import { type LossReport, utf8, WireError } from '../swim/index.ts';
+import { utf8 } from '../base/index.ts';
+import { type LossReport, WireError } from '../swim/index.ts';
 import { createCodec } from './codec.ts';
 import { readLossReport } from './loss-report.ts';
 

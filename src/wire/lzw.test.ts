@@ -1,7 +1,8 @@
 // Tests LZW compatibility with Go's compress/lzw.
 
 import { describe, expect, it } from 'vitest';
-import { sameBytes, WireError } from '../swim/index.ts';
+import { sameBytes } from '../base/index.ts';
+import { WireError } from '../swim/index.ts';
 import { compress, decompress } from './lzw.ts';
 
 const hex = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, 'hex'));

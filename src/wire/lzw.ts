@@ -1,6 +1,7 @@
 // LZW as in Go's compress/lzw: LSB first, 8-bit literals, codes of 9 to 12 bits.
 
-import { type OwnBytes, WireError } from '../swim/index.ts';
+import type { OwnBytes } from '../base/index.ts';
+import { WireError } from '../swim/index.ts';
 
 const CLEAR = 256;
 const END = 257;

@@ -1,6 +1,7 @@
 // Reads msgpack without creating objects, as written by all versions of go-msgpack.
 
-import { type ByteRange, WireError } from '../swim/index.ts';
+import type { ByteRange } from '../base/index.ts';
+import { WireError } from '../swim/index.ts';
 import type { PackedNames } from './packed-names.ts';
 
 /**

@@ -1,6 +1,6 @@
 // Writes msgpack in the old format of go-msgpack, which all versions of memberlist can read.
 
-import { type OwnBytes, utf8 } from '../swim/index.ts';
+import { type OwnBytes, utf8 } from '../base/index.ts';
 
 /**
  * Encodes field names for `MsgpackReader.key` and `MsgpackWriter.raw`, each with its length byte. Give them in byte

@@ -1,7 +1,8 @@
 // Tests msgpack encoding and decoding for every tag, width and truncation.
 
 import { describe, expect, it } from 'vitest';
-import { ByteRange, type RejectCode, WireError } from '../swim/index.ts';
+import { ByteRange } from '../base/index.ts';
+import { type RejectCode, WireError } from '../swim/index.ts';
 import { MsgpackReader } from './msgpack-reader.ts';
 import { fieldNames, MsgpackWriter } from './msgpack-writer.ts';
 

@@ -2,7 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { RecordedStream } from '../../test/support/recorded-stream.ts';
-import { MessageType, rejectReason, utf8, WireError } from '../swim/index.ts';
+import { utf8 } from '../base/index.ts';
+import { MessageType, rejectReason, WireError } from '../swim/index.ts';
 import { Keyring } from './keyring.ts';
 import { WIRE_LIMITS } from './limits.ts';
 import { createStreamDecoder } from './stream-decoder.ts';

@@ -2,7 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { type PacketMessage, RecordedPacket } from '../../test/support/recorded-packet.ts';
-import { type RejectCode, utf8 } from '../swim/index.ts';
+import { utf8 } from '../base/index.ts';
+import type { RejectCode } from '../swim/index.ts';
 import { createCodec } from './codec.ts';
 import { wrapCompressed } from './compression.ts';
 import { Keyring } from './keyring.ts';

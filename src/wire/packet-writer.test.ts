@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { RecordedPacket } from '../../test/support/recorded-packet.ts';
-import { EMPTY, utf8 } from '../swim/index.ts';
+import { EMPTY, utf8 } from '../base/index.ts';
 import { type CodecOptions, createCodec } from './codec.ts';
 import { Keyring } from './keyring.ts';
 

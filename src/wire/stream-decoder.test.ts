@@ -2,7 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { RecordedStream } from '../../test/support/recorded-stream.ts';
-import { EMPTY, type PushPullNode, type RejectCode, utf8, WireError } from '../swim/index.ts';
+import { EMPTY, utf8 } from '../base/index.ts';
+import { type PushPullNode, type RejectCode, WireError } from '../swim/index.ts';
 import { wrapCompressed } from './compression.ts';
 import { sealFrame } from './frame.ts';
 import { Keyring } from './keyring.ts';

@@ -1,7 +1,7 @@
 // Tests the encoding of tags in Meta and the decoding of other Meta formats.
 
 import { describe, expect, it } from 'vitest';
-import { utf8 } from '../swim/index.ts';
+import { utf8 } from '../base/index.ts';
 import { decodeTags, encodeTags } from './tags.ts';
 
 const hex = (text: string): Uint8Array => new Uint8Array(Buffer.from(text, 'hex'));

@@ -1,6 +1,7 @@
 // Tags in a member's Meta, in Serf's encoding: `ff` and a msgpack map of strings.
 
-import { compareBytes, type OwnBytes, utf8, utf8Text, WireError } from '../swim/index.ts';
+import { compareBytes, type OwnBytes, utf8, utf8Text } from '../base/index.ts';
+import { WireError } from '../swim/index.ts';
 import { MsgpackReader } from './msgpack-reader.ts';
 import { MsgpackWriter } from './msgpack-writer.ts';
 

@@ -1,6 +1,6 @@
 // Changing tags as the background of a third of all histories: each process reports its load in a tag.
 
-import { randomBelow, seededRandom, utf8, xxHash32 } from '../../src/swim/index.ts';
+import { randomBelow, seededRandom, utf8, xxHash32 } from '../../src/base/index.ts';
 import type { Instance, NodeWorld } from './world.ts';
 
 /** Changes per second in the whole cluster. The highest is the limit of the guarantees, and is expensive to simulate. */

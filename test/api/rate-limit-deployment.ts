@@ -1,7 +1,7 @@
 // The deployment of the search for rate limits: processes that may be busy, and may share their hosts.
 
+import { formatAddress } from '../../src/base/index.ts';
 import { createCounters } from '../../src/rate-limit/index.ts';
-import { formatAddress } from '../../src/swim/index.ts';
 import type { NodeWorld } from './world.ts';
 
 export interface Layout {

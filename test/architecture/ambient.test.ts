@@ -17,7 +17,7 @@ const AMBIENT = [
 	'process.hrtime.bigint()',
 ] as const;
 const HARMLESS = ['new Date(1_700_000_000_000)', 'Math.floor(1.5)', 'Date.UTC(2020, 0)'] as const;
-const PURE_DIRECTORIES = ['swim', 'wire', 'ring', 'sim', 'status'] as const;
+const PURE_DIRECTORIES = ['base', 'swim', 'wire', 'ring', 'sim', 'status'] as const;
 
 /** Puts each expression in its own file, so that the path in a diagnostic identifies the expression. */
 function files(directory: string, expressions: readonly string[]): Record<string, string> {

@@ -1,7 +1,7 @@
 // The contract that every discovery provider must meet.
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { formatAddress } from '../../src/swim/index.ts';
+import { formatAddress } from '../../src/base/index.ts';
 import { staysFor } from '../interop/support/quiet.ts';
 import { until } from '../support/until.ts';
 import { PORT, type World, worlds } from './discovery-worlds.ts';

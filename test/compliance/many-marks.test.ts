@@ -1,17 +1,11 @@
 // A thousand marks at once, and their end, displace no earlier event and end no reader.
 
 import { afterEach, expect, it, onTestFinished } from 'vitest';
+import { type Address, utf8 } from '../../src/base/index.ts';
 import { createHandler } from '../../src/exports/http.ts';
 import type { Transport } from '../../src/net/index.ts';
 import type { EventPage } from '../../src/status/index.ts';
-import {
-	type Address,
-	IdentityPool,
-	isMarkChange,
-	type NetworkInput,
-	type PacketWriter,
-	utf8,
-} from '../../src/swim/index.ts';
+import { IdentityPool, isMarkChange, type NetworkInput, type PacketWriter } from '../../src/swim/index.ts';
 import { createCodec } from '../../src/wire/index.ts';
 import { closeAll, serveFlight } from '../support/flight-server.ts';
 import { followAction } from '../support/follow-action.ts';

@@ -1,7 +1,8 @@
 // A test client of a transport: it performs outputs and records delivered inputs.
 
+import type { Address } from '../../src/base/index.ts';
 import type { Transport } from '../../src/net/index.ts';
-import type { Address, NetworkInput, NetworkOutput, StreamId } from '../../src/swim/index.ts';
+import type { NetworkInput, NetworkOutput, StreamId } from '../../src/swim/index.ts';
 
 export class Peer {
 	readonly transport: Transport;

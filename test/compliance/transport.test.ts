@@ -1,7 +1,7 @@
 // The transport contract, tested with real IPv4 and IPv6 sockets and in memory.
 import { afterEach, describe, expect, it } from 'vitest';
 import { type StreamOptions, TransportError } from '../../src/net/index.ts';
-import type { Address, NetworkOutput } from '../../src/swim/index.ts';
+import type { NetworkOutput } from '../../src/swim/index.ts';
 import { until } from '../support/until.ts';
 import { Peer } from './transport-peer.ts';
 import { pattern, worlds } from './transport-worlds.ts';
@@ -267,14 +267,14 @@ describe.each(worlds)('transport: $name', { timeout: 15_000 }, ({ host, network 
 	});
 
 	describe('invalid outputs', () => {
-		const nowhere: [string, Address][] = [
+		const nowhere = [
 			['port 0', { host, port: 0 }],
 			['a port that is too large', { host, port: 70_000 }],
 			['a negative port', { host, port: -1 }],
 			['a NaN port', { host, port: Number.NaN }],
 			['a name', { host: 'localhost', port: 7_946 }],
 			['an empty host', { host: '', port: 7_946 }],
-		];
+		] as const;
 
 		it.each(nowhere)('counts a fault for a packet to %s', async (_, to) => {
 			const [a] = (await openPeers(1)) as [Peer];

@@ -2,7 +2,7 @@
 // The target `requests` sends generated requests to every gRPC method, action and HTTP route, on loopback.
 
 import { parseArgs } from 'node:util';
-import { seededRandom } from '../../src/swim/index.ts';
+import { seededRandom } from '../../src/base/index.ts';
 import { CORPUS } from './corpus.ts';
 import { fuzzedBytes } from './mutate.ts';
 import { checkEndpoint, ENDPOINTS, ROUND_REQUESTS } from './requests/property.ts';

@@ -1,6 +1,6 @@
 // Mutates valid input by bit flips, truncation, duplication, splicing and false lengths.
 
-import { type Random, randomBelow } from '../../src/swim/index.ts';
+import { type Random, randomBelow } from '../../src/base/index.ts';
 
 /** Interesting bytes: msgpack length tags, message types and integer boundaries. */
 const INTERESTING = [

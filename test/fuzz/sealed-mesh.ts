@@ -1,6 +1,7 @@
 // Fuzzes an encrypted cluster from a sender without the key. No packet or stream may change a view.
 
-import { type Address, DEFAULTS, type Input, type Random, randomBelow, type StreamId } from '../../src/swim/index.ts';
+import { type Address, type Random, randomBelow } from '../../src/base/index.ts';
+import { DEFAULTS, type Input, type StreamId } from '../../src/swim/index.ts';
 import { Keyring } from '../../src/wire/index.ts';
 import { type Host, MachineWorld } from '../support/world.ts';
 import { fuzzedBytes, oneOf } from './mutate.ts';

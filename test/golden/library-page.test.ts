@@ -1,9 +1,9 @@
 // Checks the library manual against the code: options, events, member fields, codes and invariants.
 
 import { expect, it } from 'vitest';
+import { WARNING_CODES } from '../../src/base/warning-codes.ts';
 import { OPTION_NAMES } from '../../src/mesh/arguments/options.ts';
 import { DEFAULTS } from '../../src/swim/index.ts';
-import { WARNING_CODES } from '../../src/swim/warning-codes.ts';
 import { namesIn, read, readAll, rowsUnder } from '../support/manual.ts';
 
 const source = readAll('src', /(?<!\.test)\.ts$/);

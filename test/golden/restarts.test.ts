@@ -2,8 +2,9 @@
 
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { ipBytes, utf8 } from '../../src/base/index.ts';
 import { decodeState, encodeState } from '../../src/serf/messages.ts';
-import { IdentityPool, ipBytes, State, utf8 } from '../../src/swim/index.ts';
+import { IdentityPool, State } from '../../src/swim/index.ts';
 import { PROCESS_ID_REQUEST } from '../../src/swim/members/restarts.ts';
 import { createCodec, decodeTags, encodeTags, WIRE_LIMITS } from '../../src/wire/index.ts';
 import { streamPushPull } from '../../src/wire/stream-writer.ts';

@@ -1,6 +1,7 @@
 // Tests our Serf codec against messages written by a real agent.
 
 import { describe, expect, it } from 'vitest';
+import { utf8, utf8Text } from '../../src/base/index.ts';
 import { judgeFilters } from '../../src/serf/filters.ts';
 import { decodeKeyRequest, encodeKeyResponse } from '../../src/serf/key-messages.ts';
 import {
@@ -21,7 +22,6 @@ import {
 	encodeRelay,
 } from '../../src/serf/query-messages.ts';
 import type { Member } from '../../src/swim/index.ts';
-import { utf8, utf8Text } from '../../src/swim/index.ts';
 import { bytes, hex, vectorFile, vectors } from './vectors.ts';
 
 const vector = (name: string): { readonly bytes: Uint8Array; readonly hex: string } => {

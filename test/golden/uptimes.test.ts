@@ -1,7 +1,7 @@
 // The bytes of a request for the uptime, and of its ack, as docs/protocol.md describes them.
 
 import { expect, it } from 'vitest';
-import { utf8 } from '../../src/swim/index.ts';
+import { utf8 } from '../../src/base/index.ts';
 import { createCodec } from '../../src/wire/index.ts';
 import { MessageReader } from '../../src/wire/message-reader.ts';
 import { hex } from './vectors.ts';

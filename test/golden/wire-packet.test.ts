@@ -2,7 +2,8 @@
 
 import { readdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { IdentityPool, type RejectCode, utf8 } from '../../src/swim/index.ts';
+import { utf8 } from '../../src/base/index.ts';
+import { IdentityPool, type RejectCode } from '../../src/swim/index.ts';
 import * as fields from '../../src/wire/fields.ts';
 import { createCodec, Keyring, MsgpackWriter } from '../../src/wire/index.ts';
 import { isOriginalLongbow } from '../../src/wire/original-longbow.ts';

@@ -1,7 +1,8 @@
 // Tests stream encoding and decoding against bytes from real memberlist, Serf and Alertmanager.
 
 import { describe, expect, it } from 'vitest';
-import { type PushPull, utf8, WireError } from '../../src/swim/index.ts';
+import { utf8 } from '../../src/base/index.ts';
+import { type PushPull, WireError } from '../../src/swim/index.ts';
 import { unwrapCompressed, wrapCompressed } from '../../src/wire/compression.ts';
 import { crc32 } from '../../src/wire/crc32.ts';
 import { Keyring } from '../../src/wire/keyring.ts';

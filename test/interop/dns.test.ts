@@ -1,10 +1,11 @@
 // DNS discovery against a real BIND 9: SRV records, record changes and a server outage.
 
 import { afterEach, expect, it } from 'vitest';
+import { formatAddress } from '../../src/base/index.ts';
 import { createDnsDiscovery, type Discovery } from '../../src/discovery/index.ts';
 import { callAction } from '../../src/serve/flight/index.ts';
 import type { DiscoveryObject, MemberObject } from '../../src/status/index.ts';
-import { formatAddress, State } from '../../src/swim/index.ts';
+import { State } from '../../src/swim/index.ts';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
 import { freePort } from '../support/ports.ts';
 import { until } from '../support/until.ts';

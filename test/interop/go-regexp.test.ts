@@ -2,9 +2,9 @@
 
 import { execFileSync } from 'node:child_process';
 import { expect, it } from 'vitest';
+import { randomBelow, seededRandom } from '../../src/base/index.ts';
 import { matches } from '../../src/serf/regexp.ts';
 import { UnsupportedPattern } from '../../src/serf/regexp-parser.ts';
-import { randomBelow, seededRandom } from '../../src/swim/index.ts';
 import { describeWith } from './support/programs.ts';
 
 const POSIX = 'alnum alpha ascii blank cntrl digit graph lower print punct space upper word xdigit ^lower none';

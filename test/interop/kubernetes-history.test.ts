@@ -3,7 +3,7 @@
 
 import { setImmediate } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { formatAddress, type Random, randomBelow, seededRandom } from '../../src/swim/index.ts';
+import { formatAddress, type Random, randomBelow, seededRandom } from '../../src/base/index.ts';
 import { KubeCluster, LABELS, NAMESPACE, type ServiceAccount } from './support/kube-cluster.ts';
 import { readDiscovery } from './support/kube-reader.ts';
 import { PODS, qualified } from './support/kube-resources.ts';

@@ -1,6 +1,6 @@
 // A client of the recipe for rooms, which records its calls and compares their results with the stored rooms.
 
-import { type Random, randomBelow } from '../../src/swim/index.ts';
+import { type Random, randomBelow } from '../../src/base/index.ts';
 
 interface Edit {
 	readonly player: string;

@@ -1,7 +1,7 @@
 // The recipe for state that changes, under random faults in simulated time. LONGBOW_ROOM_SEEDS sets the number of runs.
 
 import { describe, expect, it, vi } from 'vitest';
-import { type Random, randomBelow, seededRandom } from '../../src/swim/index.ts';
+import { type Random, randomBelow, seededRandom } from '../../src/base/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { MemoryTable, through } from './memory-table.ts';
 import { RoomHistory, type Rooms } from './room-history.ts';

@@ -1,7 +1,7 @@
 // The recipe for state that changes, with real processes and PostgreSQL.
 
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { seededRandom } from '../../src/swim/index.ts';
+import { seededRandom } from '../../src/base/index.ts';
 import { agree, at, start as startNode } from '../support/mesh.ts';
 import { hasPackages } from '../support/test-packages.ts';
 import { until } from '../support/until.ts';

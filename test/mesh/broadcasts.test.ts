@@ -1,8 +1,8 @@
 // The broadcasts of a delegate travel on channels.
 
 import { expect, it } from 'vitest';
+import { utf8 } from '../../src/base/index.ts';
 import type { Delegate, DelegateHost } from '../../src/mesh/index.ts';
-import { utf8 } from '../../src/swim/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { numberedTexts, TextDelegate } from '../support/delegates.ts';
 import { converged } from '../support/simulated.ts';

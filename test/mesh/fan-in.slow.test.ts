@@ -1,8 +1,8 @@
 // The members of a large cluster do not all answer or repeat to one node at once.
 
 import { describe, expect, it } from 'vitest';
+import { utf8 } from '../../src/base/index.ts';
 import type { Mesh } from '../../src/mesh/index.ts';
-import { utf8 } from '../../src/swim/index.ts';
 import { runCluster } from '../../src/testing/index.ts';
 import type { SimCluster } from '../../src/testing/sim-cluster.ts';
 import { createCodec } from '../../src/wire/index.ts';

@@ -1,8 +1,8 @@
 // The Socket.IO adapter on a simulated cluster: start, shutdown, faults, other members and idle traffic.
 
 import { describe, expect, it } from 'vitest';
+import { utf8, xxHash32 } from '../../src/base/index.ts';
 import { createAdapter } from '../../src/socket-io/index.ts';
-import { utf8, xxHash32 } from '../../src/swim/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import { converged, startNodes } from '../support/simulated.ts';
 import { slowIt } from '../support/slow.ts';

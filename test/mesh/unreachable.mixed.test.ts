@@ -1,11 +1,11 @@
 // A wrong advertised address is reported within 45 s; a healthy cluster, partitions and rolling restarts report none.
 
 import { expect, it } from 'vitest';
+import { clock, randomBelow, seededRandom } from '../../src/base/index.ts';
 import { runCluster, type TestCluster } from '../../src/exports/testing.ts';
 import type { Mesh } from '../../src/mesh/index.ts';
 import { Doctor } from '../../src/serve/doctor/doctor.ts';
-import { asOption, clock, LiveView, plainText, verdictOf } from '../../src/status/index.ts';
-import { randomBelow, seededRandom } from '../../src/swim/index.ts';
+import { asOption, LiveView, plainText, verdictOf } from '../../src/status/index.ts';
 import { casesOfSuite, seedsOfSuite, slowIt } from '../support/slow.ts';
 import { testFacts } from '../support/status-source.ts';
 

@@ -1,17 +1,10 @@
 // What `why`, `info` and the headline say about repeated, past and ambiguous failures, where only UDP is open.
 
 import { expect, it } from 'vitest';
+import { clock } from '../../src/base/index.ts';
 import { runCluster, type TestCluster } from '../../src/exports/testing.ts';
 import type { Mesh } from '../../src/mesh/index.ts';
-import {
-	clock,
-	LiveView,
-	nodeHealth,
-	noMemberText,
-	plainText,
-	verdictOf,
-	whyDocument,
-} from '../../src/status/index.ts';
+import { LiveView, nodeHealth, noMemberText, plainText, verdictOf, whyDocument } from '../../src/status/index.ts';
 import { examineSimulated } from '../support/simulated-doctor.ts';
 import { testFacts } from '../support/status-source.ts';
 

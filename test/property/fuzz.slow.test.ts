@@ -1,6 +1,6 @@
 // A short run of the fuzzer (`npm run fuzz`), and its regression inputs.
 import { describe, expect, it } from 'vitest';
-import { seededRandom } from '../../src/swim/index.ts';
+import { seededRandom } from '../../src/base/index.ts';
 import { CORPUS } from '../fuzz/corpus.ts';
 import { fuzzedBytes } from '../fuzz/mutate.ts';
 import regressions from '../fuzz/regressions.json' with { type: 'json' };

@@ -1,6 +1,7 @@
 // Arbitrary bytes from the network are accepted or counted as rejected, and never cause an exception.
 import { beforeAll, describe, expect, it } from 'vitest';
-import { type Codec, DEFAULTS, type Input, type Random, randomBelow, seededRandom } from '../../src/swim/index.ts';
+import { type Random, randomBelow, seededRandom } from '../../src/base/index.ts';
+import { type Codec, DEFAULTS, type Input } from '../../src/swim/index.ts';
 import { createCodec } from '../../src/wire/index.ts';
 import { INJECTOR_ADDRESS } from '../support/injector.ts';
 import { RecordedPacket } from '../support/recorded-packet.ts';

@@ -2,6 +2,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { seededRandom, utf8 } from '../../src/base/index.ts';
 import {
 	type Codec,
 	IdentityPool,
@@ -11,8 +12,6 @@ import {
 	type MemberState,
 	resolveConfig,
 	STATE_NAMES,
-	seededRandom,
-	utf8,
 } from '../../src/swim/index.ts';
 import { createCodec } from '../../src/wire/index.ts';
 import { runsOfSuite } from '../support/slow.ts';

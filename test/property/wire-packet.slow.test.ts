@@ -2,16 +2,8 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import {
-	type ByteRange,
-	type Identity,
-	IdentityPool,
-	type PacketHandler,
-	randomBelow,
-	seededRandom,
-	utf8,
-	type ViewDigest,
-} from '../../src/swim/index.ts';
+import { type ByteRange, randomBelow, seededRandom, utf8 } from '../../src/base/index.ts';
+import { type Identity, IdentityPool, type PacketHandler, type ViewDigest } from '../../src/swim/index.ts';
 import { createCodec, Keyring, MsgpackWriter } from '../../src/wire/index.ts';
 import { isOriginalLongbow } from '../../src/wire/original-longbow.ts';
 import { RecordedPacket } from '../support/recorded-packet.ts';

@@ -2,7 +2,8 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { type PushPullNode, sameBytes, WireError } from '../../src/swim/index.ts';
+import { sameBytes } from '../../src/base/index.ts';
+import { type PushPullNode, WireError } from '../../src/swim/index.ts';
 import { Keyring } from '../../src/wire/keyring.ts';
 import { WIRE_LIMITS } from '../../src/wire/limits.ts';
 import { compress, decompress } from '../../src/wire/lzw.ts';

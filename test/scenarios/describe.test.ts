@@ -1,7 +1,8 @@
 // Tests the one-line descriptions of packets, streams, events and command results.
 
 import { describe, expect, it } from 'vitest';
-import { EXTENSION_TAG, IdentityPool, ipBytes, type PacketWriter, utf8 } from '../../src/swim/index.ts';
+import { ipBytes, utf8 } from '../../src/base/index.ts';
+import { EXTENSION_TAG, IdentityPool, type PacketWriter } from '../../src/swim/index.ts';
 import { createCodec } from '../../src/wire/index.ts';
 import {
 	describeEvent,

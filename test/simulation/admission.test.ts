@@ -1,6 +1,7 @@
 // Admission of updates: suspicions from isolated members, name conflicts, and stale updates about reaped members.
 import { describe, expect, it } from 'vitest';
-import { formatAddress, ipBytes, isLive, type MeshEvent, State, utf8 } from '../../src/swim/index.ts';
+import { formatAddress, ipBytes, utf8 } from '../../src/base/index.ts';
+import { isLive, type MeshEvent, State } from '../../src/swim/index.ts';
 import { Injector, sentMessages } from '../support/injector.ts';
 import { type Host, MachineWorld } from '../support/world.ts';
 

@@ -1,8 +1,9 @@
 // Allow lists: unlisted nodes are never admitted or contacted, and each rejection is counted by reason.
 
 import { describe, expect, it } from 'vitest';
+import type { Address } from '../../src/base/index.ts';
 import { Cluster, type HostOptions, type SimHost } from '../../src/sim/index.ts';
-import type { Address, MeshEvent } from '../../src/swim/index.ts';
+import type { MeshEvent } from '../../src/swim/index.ts';
 
 const OUTSIDE: Address = { host: '192.0.2.9', port: 7946 };
 

@@ -1,6 +1,7 @@
 // Attacks through member records: fake members, oversized tags, malformed msgpack and spoofed floods.
 import { describe, expect, it } from 'vitest';
-import { type MeshEvent, utf8 } from '../../src/swim/index.ts';
+import { utf8 } from '../../src/base/index.ts';
+import type { MeshEvent } from '../../src/swim/index.ts';
 import { MsgpackWriter } from '../../src/wire/msgpack-writer.ts';
 import { Injector } from '../support/injector.ts';
 import { type Host, MachineWorld } from '../support/world.ts';

@@ -1,6 +1,7 @@
 // Attacks through UDP packets: decompression bombs, nesting, spoofing, replay and reflection.
 import { describe, expect, it } from 'vitest';
-import { ipBytes, type MeshEvent, utf8 } from '../../src/swim/index.ts';
+import { ipBytes, utf8 } from '../../src/base/index.ts';
+import type { MeshEvent } from '../../src/swim/index.ts';
 import { Keyring, WIRE_LIMITS } from '../../src/wire/index.ts';
 import { Injector, NOWHERE, sentMessages } from '../support/injector.ts';
 import { slowIt } from '../support/slow.ts';

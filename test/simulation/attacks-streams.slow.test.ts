@@ -1,6 +1,7 @@
 // Attacks through streams: the memory and connections that unauthenticated peers can occupy in the state machine.
 import { describe, expect, it } from 'vitest';
-import type { Address, StreamId } from '../../src/swim/index.ts';
+import type { Address } from '../../src/base/index.ts';
+import type { StreamId } from '../../src/swim/index.ts';
 import { type CodecOptions, createCodec, Keyring, WIRE_LIMITS } from '../../src/wire/index.ts';
 import { MsgpackWriter } from '../../src/wire/msgpack-writer.ts';
 import { collectGarbage } from '../support/garbage.ts';

@@ -1,6 +1,6 @@
 // Failure detection in simulated clusters: probe schedule, indirect probes, Lifeguard and packet loss.
 import { describe, expect, it } from 'vitest';
-import { formatAddress, randomBelow, seededRandom } from '../../src/swim/index.ts';
+import { formatAddress, randomBelow, seededRandom } from '../../src/base/index.ts';
 import { Injector, messagesOf, sentMessages } from '../support/injector.ts';
 import { casesOfSuite, slowIt } from '../support/slow.ts';
 import { type Host, MachineWorld } from '../support/world.ts';

@@ -1,7 +1,8 @@
 // Many processes that are killed at once, as in a failed zone, are dead in every view within a second.
 
 import { expect, it } from 'vitest';
-import { isLive, utf8, xxHash32 } from '../../src/swim/index.ts';
+import { utf8, xxHash32 } from '../../src/base/index.ts';
+import { isLive } from '../../src/swim/index.ts';
 import { MeasuredCluster } from '../support/networks.ts';
 import { IS_SLOW_SUITE } from '../support/slow.ts';
 

@@ -1,6 +1,6 @@
 // Membership rules: joining, restarts, incarnations, suspicion timeouts, tombstones, partitions and labels.
 import { describe, expect, it } from 'vitest';
-import type { Address } from '../../src/swim/index.ts';
+import type { Address } from '../../src/base/index.ts';
 import { Injector, NOWHERE, sentMessages } from '../support/injector.ts';
 import { type Host, MachineWorld } from '../support/world.ts';
 

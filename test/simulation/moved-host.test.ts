@@ -1,7 +1,7 @@
 // A host that gets another IP address while its node runs.
 
 import { expect, it } from 'vitest';
-import { formatAddress } from '../../src/swim/index.ts';
+import { formatAddress } from '../../src/base/index.ts';
 import { MachineWorld } from '../support/world.ts';
 
 it('gossips a changed address and its tags to all members as one update', () => {

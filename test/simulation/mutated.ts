@@ -1,7 +1,7 @@
 // Builds a simulator with a deliberate bug, and counts the seeds until the expected checker catches it.
 
+import { seededRandom } from '../../src/base/index.ts';
 import { drawWeather, type SimulateOptions, type simulate } from '../../src/sim/index.ts';
-import { seededRandom } from '../../src/swim/index.ts';
 import { importEdited } from '../support/without.ts';
 import type { Mutant } from './mutant-list.ts';
 

@@ -1,7 +1,8 @@
 // The cluster health summary after crashes, a zone outage, partitions and a rolling restart.
 
 import { describe, expect, it } from 'vitest';
-import { clock, LiveView, plainText, type StatusSource, verdictOf } from '../../src/status/index.ts';
+import { clock } from '../../src/base/index.ts';
+import { LiveView, plainText, type StatusSource, verdictOf } from '../../src/status/index.ts';
 import { type Bench, bench, untilState } from '../support/why-bench.ts';
 
 const ABOUT = {

@@ -1,6 +1,7 @@
 // Validation of incoming packets: resource limits, encryption, checksums, versions and labels.
 import { describe, expect, it } from 'vitest';
-import { type Delegate, type MeshEvent, utf8 } from '../../src/swim/index.ts';
+import { utf8 } from '../../src/base/index.ts';
+import type { Delegate, MeshEvent } from '../../src/swim/index.ts';
 import { type CodecOptions, Keyring } from '../../src/wire/index.ts';
 import { INJECTOR_ADDRESS, Injector, NOWHERE, sentMessages } from '../support/injector.ts';
 import { type Host, MachineWorld } from '../support/world.ts';

@@ -1,6 +1,6 @@
 // Probe scheduling, relaying of indirect pings, and piggybacked updates.
 import { describe, expect, it } from 'vitest';
-import { EMPTY, utf8 } from '../../src/swim/index.ts';
+import { EMPTY, utf8 } from '../../src/base/index.ts';
 import { INJECTOR_ADDRESS, Injector, messagesOf, NOWHERE, sentMessages } from '../support/injector.ts';
 import { type Host, MachineWorld } from '../support/world.ts';
 

@@ -1,6 +1,7 @@
 // A roll call finds the members that have gone silent at once, and a small minority accuses none of them (X36).
 import { describe, expect, it } from 'vitest';
-import { formatAddress, isLive, type MeshEvent } from '../../src/swim/index.ts';
+import { formatAddress } from '../../src/base/index.ts';
+import { isLive, type MeshEvent } from '../../src/swim/index.ts';
 import { Injector, messagesOf, NOWHERE, sentMessages } from '../support/injector.ts';
 import { slowIt } from '../support/slow.ts';
 import { type Host, type HostOptions, MachineWorld } from '../support/world.ts';

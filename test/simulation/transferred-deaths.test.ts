@@ -1,6 +1,7 @@
 // A node accepts a death from a state transfer only if the member does not answer its pings.
 import { describe, expect, it } from 'vitest';
-import { DEFAULTS, utf8 } from '../../src/swim/index.ts';
+import { utf8 } from '../../src/base/index.ts';
+import { DEFAULTS } from '../../src/swim/index.ts';
 import { BUCKETS } from '../../src/swim/state/view-digest.ts';
 import { Injector, sentMessages } from '../support/injector.ts';
 import { type Host, MachineWorld } from '../support/world.ts';

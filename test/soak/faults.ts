@@ -1,7 +1,7 @@
 // Unplanned faults for processes in network namespaces, in an order and with durations that a seed determines.
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Random, randomBelow, seededRandom } from '../../src/swim/index.ts';
+import { type Random, randomBelow, seededRandom } from '../../src/base/index.ts';
 import type { Host, Network } from '../netns/support/namespaces.ts';
 import type { Switchboard } from '../netns/support/switchboard.ts';
 

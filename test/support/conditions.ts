@@ -1,8 +1,9 @@
 // What the dashboard and the doctor say about a simulated node.
 
+import { clock } from '../../src/base/index.ts';
 import type { Mesh } from '../../src/mesh/index.ts';
 import { Doctor } from '../../src/serve/doctor/doctor.ts';
-import { asOption, clock, LiveView, plainText, verdictOf } from '../../src/status/index.ts';
+import { asOption, LiveView, plainText, verdictOf } from '../../src/status/index.ts';
 import { testFacts } from './status-source.ts';
 
 const ABOUT = { origin: 'live', facts: testFacts, discovery: () => [] } as const;

@@ -1,7 +1,7 @@
 // A delegate that broadcasts texts, and records those that it receives.
 
+import { utf8, utf8Text } from '../../src/base/index.ts';
 import type { Delegate, DelegateHost } from '../../src/mesh/index.ts';
-import { utf8, utf8Text } from '../../src/swim/index.ts';
 
 export class TextDelegate implements Delegate {
 	readonly received: string[] = [];

@@ -1,7 +1,7 @@
 // Simulation options with a random cluster size and fault profile, derived from a seed.
 
+import { seededRandom } from '../../src/base/index.ts';
 import { drawWeather, type SimulateOptions } from '../../src/sim/index.ts';
-import { seededRandom } from '../../src/swim/index.ts';
 
 /** Small enough for hundreds of runs; `npm run bench -- hunt` draws up to 64 hosts. */
 const MAX_NODES = 24;

@@ -1,20 +1,17 @@
 // Counts the bytes of one anti-entropy round (view digest and state transfer) between two state machines.
 
+import { type Address, ipBytes, seededRandom, utf8 } from '../../src/base/index.ts';
 import {
-	type Address,
 	type Codec,
 	EXTENSION_TAG,
 	type Identity,
 	IdentityPool,
-	ipBytes,
 	KnownMembers,
 	Memberlist,
 	type Output,
 	type PacketHandler,
 	RULES_VERSION,
 	resolveConfig,
-	seededRandom,
-	utf8,
 } from '../../src/swim/index.ts';
 import { createCodec } from '../../src/wire/index.ts';
 

@@ -1,15 +1,7 @@
 // Injects forged packets into a simulated cluster from a non-member, and decodes recorded packets.
 
-import {
-	type Address,
-	type Codec,
-	EXTENSION_TAG,
-	type Identity,
-	IdentityPool,
-	ipBytes,
-	type PacketWriter,
-	utf8,
-} from '../../src/swim/index.ts';
+import { type Address, ipBytes, utf8 } from '../../src/base/index.ts';
+import { type Codec, EXTENSION_TAG, type Identity, IdentityPool, type PacketWriter } from '../../src/swim/index.ts';
 import { type CodecOptions, createCodec } from '../../src/wire/index.ts';
 import { type PacketMessage, RecordedPacket } from './recorded-packet.ts';
 import type { Host, MachineWorld, Sent } from './world.ts';

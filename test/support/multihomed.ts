@@ -1,9 +1,10 @@
 // Real nodes on simulated hosts with several network interfaces. The hosts of `runCluster` have only one.
 
 import type { NetworkInterfaceInfo } from 'node:os';
+import { type Random, seededRandom } from '../../src/base/index.ts';
 import { DEFAULT_PORT, type Mesh, type MeshOptions, startNode } from '../../src/mesh/index.ts';
 import type { HostRoutes, NodeTransportOptions, Transport } from '../../src/net/index.ts';
-import { type NetworkOutput, type Random, type StreamId, seededRandom } from '../../src/swim/index.ts';
+import type { NetworkOutput, StreamId } from '../../src/swim/index.ts';
 import { Scheduler } from '../../src/testing/scheduler.ts';
 import { SimProcess, type SimProcessParts } from '../../src/testing/sim-process.ts';
 import { Sockets } from '../../src/testing/sockets.ts';

@@ -2,7 +2,7 @@
 
 import { createSocket, type RemoteInfo } from 'node:dgram';
 import { once } from 'node:events';
-import { ipBytes } from '../../src/swim/index.ts';
+import { ipBytes } from '../../src/base/index.ts';
 
 export type NameRecord =
 	| { readonly type: 'A' | 'AAAA'; readonly address: string; readonly ttl?: number }

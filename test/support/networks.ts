@@ -1,8 +1,9 @@
 // Simulated clusters with distant regions or regular pauses, and how steadily and quickly they detect failures.
 
+import { randomBelow, seededRandom } from '../../src/base/index.ts';
 import { pauseRegularly, regionsRule } from '../../src/sim/conditions.ts';
 import { CALM, Cluster, type HostOptions, hostName, type SimHost } from '../../src/sim/index.ts';
-import { type MeshEvent, randomBelow, seededRandom } from '../../src/swim/index.ts';
+import type { MeshEvent } from '../../src/swim/index.ts';
 
 export interface Conditions {
 	readonly nodes: number;

@@ -1,8 +1,8 @@
 // A member without keys that watches the processes of a service stop, and sends each of them a second signal.
 
 import { onTestFinished } from 'vitest';
+import { formatAddress } from '../../src/base/index.ts';
 import { createMesh, type Mesh } from '../../src/mesh/index.ts';
-import { formatAddress } from '../../src/swim/index.ts';
 
 export interface Observer {
 	readonly mesh: Mesh;

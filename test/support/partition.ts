@@ -1,7 +1,8 @@
 // Simulates a partition with activity on both sides, heals it, and reports the convergence time and lost updates.
 
+import { type Random, randomBelow, seededRandom, shuffle } from '../../src/base/index.ts';
 import { Cluster, type HostOptions, type SimHost } from '../../src/sim/index.ts';
-import { DEFAULTS, type MeshEvent, type Random, randomBelow, seededRandom, shuffle } from '../../src/swim/index.ts';
+import { DEFAULTS, type MeshEvent } from '../../src/swim/index.ts';
 import { Agreement } from './agreement.ts';
 
 export interface PartitionOptions {

@@ -1,10 +1,11 @@
 // A Serf delegate attached to a host that records its calls, and builders of Serf messages.
 
+import { type Address, utf8 } from '../../src/base/index.ts';
 import { createSerfDelegate, type SerfDelegate, type SerfOptions } from '../../src/serf/delegate.ts';
 import { encodeState, type SerfState, type UserEvent } from '../../src/serf/messages.ts';
 import type { AskedQuery } from '../../src/serf/queries.ts';
 import { encodeQuery, type Query, type QueryResponse } from '../../src/serf/query-messages.ts';
-import { type Address, type DelegateHost, type Member, utf8 } from '../../src/swim/index.ts';
+import type { DelegateHost, Member } from '../../src/swim/index.ts';
 
 const ADDRESSES: Readonly<Record<string, string>> = { us: '10.0.0.1', other: '10.0.0.9', third: '10.0.0.3' };
 

@@ -7,8 +7,8 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { randomBelow, seededRandom } from '../../src/base/index.ts';
 import { decodeState } from '../../src/mesh/state/state.ts';
-import { randomBelow, seededRandom } from '../../src/swim/index.ts';
 
 const WRITER = fileURLToPath(new URL('./state-writer.mjs', import.meta.url));
 /** Longer than a few writes. */

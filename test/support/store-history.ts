@@ -1,7 +1,7 @@
 // Takes the replicated store of the examples through planned changes and crashes, simulated or with real processes.
 
 import { expect } from 'vitest';
-import { type Random, randomBelow, seededRandom } from '../../src/swim/index.ts';
+import { type Random, randomBelow, seededRandom } from '../../src/base/index.ts';
 
 /** A cluster of stores. The zone of a member is the first letter of its name. */
 export interface StoreCluster {

@@ -1,6 +1,8 @@
 // A simulated cluster for tests: hosts record their events, and a predicate controls which links pass traffic.
+
+import type { Address } from '../../src/base/index.ts';
 import { CALM, Cluster, type HostOptions, type SimHost } from '../../src/sim/index.ts';
-import type { Address, CommandResult, Input, Memberlist, MeshEvent } from '../../src/swim/index.ts';
+import type { CommandResult, Input, Memberlist, MeshEvent } from '../../src/swim/index.ts';
 
 export type { HostOptions };
 

@@ -1,7 +1,7 @@
 // Check `config`: settings that do not fit together, and unknown LONGBOW_* variables.
 
+import { durationText } from '../../../src/base/index.ts';
 import { type Finding, fail, pass, warn } from '../../../src/serve/doctor/index.ts';
-import { durationText } from '../../../src/status/index.ts';
 import { CliError } from '../../cli/errors.ts';
 import {
 	type AgentConfig,

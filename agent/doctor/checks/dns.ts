@@ -1,6 +1,7 @@
 // Check `dns`: whether the host names and records used for discovery resolve, and if not, why.
 
 import { Resolver } from 'node:dns/promises';
+import { ipBytes, listText, plural } from '../../../src/base/index.ts';
 import {
 	type DiscoveryHealth,
 	type DiscoveryProblem,
@@ -10,8 +11,6 @@ import {
 	verdictAndStep,
 } from '../../../src/discovery/index.ts';
 import { type Finding, fail, pass, skip, warn } from '../../../src/serve/doctor/index.ts';
-import { listText, plural } from '../../../src/status/index.ts';
-import { ipBytes } from '../../../src/swim/index.ts';
 import type { AgentContext } from '../agent-context.ts';
 
 export async function checkDns(context: AgentContext): Promise<Finding> {

@@ -1,6 +1,6 @@
 // Warns about arguments that are accepted, but do not do what the caller probably expects.
 
-import { ignoredOptions, type WarningCode } from '../../swim/index.ts';
+import { ignoredOptions, type WarningCode } from '../../base/index.ts';
 import type { Scope } from '../runtime/scope.ts';
 
 /** Each hint is given once, and their number is limited, because topics can come from users. */

@@ -1,7 +1,8 @@
 // Limits a list of seeds, or of peers to join, before any work is done for its entries.
 
+import type { Address } from '../../base/index.ts';
 import { distinct } from '../../discovery/index.ts';
-import { type Address, DEFAULTS } from '../../swim/index.ts';
+import { DEFAULTS } from '../../swim/index.ts';
 import type { MeshOptions } from '../api/mesh.ts';
 import type { Scope } from '../runtime/scope.ts';
 

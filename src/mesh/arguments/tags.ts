@@ -1,11 +1,11 @@
 // The reserved tags of a node: the addresses of its services and its weight in the ring.
 
 import { isMap, isPromise, isSet } from 'node:util/types';
+import { excerpt, formatAddress, printable, quote } from '../../base/index.ts';
 import { isLoopback, isWildcard } from '../../net/index.ts';
 import { withPlainUrls } from '../../redaction/index.ts';
 import { MAX_WEIGHT } from '../../ring/index.ts';
-import { printable } from '../../status/index.ts';
-import { excerpt, formatAddress, GRPC_TAG, META_TAG, quote, RESERVED_TAGS, WEIGHT_TAG } from '../../swim/index.ts';
+import { GRPC_TAG, META_TAG, RESERVED_TAGS, WEIGHT_TAG } from '../../swim/index.ts';
 import { MAX_META_BYTES } from '../../wire/index.ts';
 import { meshError } from '../api/errors.ts';
 import type { MeshOptions } from '../api/mesh.ts';

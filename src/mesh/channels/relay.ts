@@ -1,6 +1,7 @@
 // Sends and receives packets through a helper, and is the helper of other members (X38: detours).
 
-import { type ChannelPort, RateLimiter, type Route, utf8 } from '../../swim/index.ts';
+import { utf8 } from '../../base/index.ts';
+import { type ChannelPort, RateLimiter, type Route } from '../../swim/index.ts';
 import {
 	DETOUR_HEADER_BYTES,
 	type Detour,

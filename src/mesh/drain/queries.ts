@@ -1,6 +1,7 @@
 // Sends the queries of a drain, no faster than this node can read the responses (X35: drain).
 
-import { FAN_IN_MAX, type Instant, Kind, shuffle } from '../../swim/index.ts';
+import { shuffle } from '../../base/index.ts';
+import { FAN_IN_MAX, type Instant, Kind } from '../../swim/index.ts';
 import type { ChannelHub } from '../channels/channel-hub.ts';
 import type { Runtime } from '../runtime/runtime.ts';
 

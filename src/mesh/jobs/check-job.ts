@@ -1,7 +1,8 @@
 // Checks the arguments of `own` and `schedule`. A misspelled or unsupported quorum must never be ignored.
 
 import { inspect } from 'node:util';
-import { excerpt, type Member, rejectUnknownOptions } from '../../swim/index.ts';
+import { excerpt, rejectUnknownOptions } from '../../base/index.ts';
+import type { Member } from '../../swim/index.ts';
 import type { JobOptions, ScheduleArguments } from '../api/group.ts';
 import { durationOf } from '../arguments/duration.ts';
 import { checkChannels } from '../arguments/needs-channels.ts';

@@ -1,7 +1,8 @@
 // The warnings about jobs: one for all jobs with the same problem, and safe to print whatever their keys are.
 
-import { type JobStatus, jobAdvice, listText, printable } from '../../status/index.ts';
-import { type Instant, textStart, type WarningCode } from '../../swim/index.ts';
+import { listText, printable, textStart, type WarningCode } from '../../base/index.ts';
+import { type JobStatus, jobAdvice } from '../../status/index.ts';
+import type { Instant } from '../../swim/index.ts';
 import type { Scope } from '../runtime/scope.ts';
 import { ERROR_LENGTH_MAX, type Failure } from './notes.ts';
 

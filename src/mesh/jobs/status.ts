@@ -1,6 +1,7 @@
 // The fields of `status.jobs` that jobs of `own` and schedules share.
 
-import { type JobStatus, rfc3339 } from '../../status/index.ts';
+import { rfc3339 } from '../../base/index.ts';
+import type { JobStatus } from '../../status/index.ts';
 import type { Instant } from '../../swim/index.ts';
 import type { GroupContext } from './context.ts';
 import type { Failure } from './notes.ts';

@@ -1,9 +1,10 @@
 // Publishes packets, probes, events and commands of a node on channels of node:diagnostics_channel, for tracing.
 
 import { type Channel, channel, type TracingChannel, tracingChannel } from 'node:diagnostics_channel';
+import type { Address } from '../../base/index.ts';
 import type { Transport } from '../../net/index.ts';
 import { copyDeep } from '../../status/index.ts';
-import type { Address, MeshEvent, NetworkInput, NetworkOutput, ProbeAnswer } from '../../swim/index.ts';
+import type { MeshEvent, NetworkInput, NetworkOutput, ProbeAnswer } from '../../swim/index.ts';
 
 /**
  * The published messages by channel. `node` is the name of the publishing node. Channels without subscribers cost

@@ -2,8 +2,8 @@
 
 import { describe, expect, it } from 'vitest';
 import { testScope } from '../../../test/support/scope.ts';
+import { type Address, formatAddress } from '../../base/index.ts';
 import { createStaticDiscovery } from '../../discovery/index.ts';
-import { type Address, formatAddress } from '../../swim/index.ts';
 import { nullTransport } from '../null-transport.ts';
 import { Binding } from './binding.ts';
 import { reachableOnly } from './discovery.ts';

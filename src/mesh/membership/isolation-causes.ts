@@ -1,16 +1,10 @@
 // Derives the likely cause of a node's isolation from its failed contacts, its rejected input and its discovery.
 
+import { type Address, formatAddress } from '../../base/index.ts';
 import { canOnlyList, type DiscoveryHealth, verdictAndStep } from '../../discovery/index.ts';
 import { canReach } from '../../net/index.ts';
 import { type Isolation, REJECTION_CAUSES, rejectionCause } from '../../status/index.ts';
-import {
-	type Address,
-	Admission,
-	formatAddress,
-	type JoinAnswer,
-	type MeshEvent,
-	otherProtocolSide,
-} from '../../swim/index.ts';
+import { Admission, type JoinAnswer, type MeshEvent, otherProtocolSide } from '../../swim/index.ts';
 import { DEFAULT_PORT } from '../arguments/options.ts';
 
 export type Cause = Omit<Isolation, 'since'>;

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { testMember, testSource } from '../../../test/support/status-source.ts';
-import { seededRandom } from '../../swim/index.ts';
+import { seededRandom } from '../../base/index.ts';
 import { Listing } from './listing.ts';
 
 it('asks every 6.4 s for two minutes, and then every 30 s', () => {

@@ -1,8 +1,8 @@
 // Resolves the host names in `bindHost` and `advertise`, because sockets and gossip take only IP addresses.
 
+import { formatAddress, ipBytes } from '../../base/index.ts';
 import { nameProblem, parsePeer, usableHosts } from '../../discovery/index.ts';
 import { canReach, isLinkLocal, isLoopback, isOwnHost } from '../../net/index.ts';
-import { formatAddress, ipBytes } from '../../swim/index.ts';
 import { meshError } from '../api/errors.ts';
 import type { MeshOptions } from '../api/mesh.ts';
 import { NETWORK_ADVICE } from '../arguments/options.ts';

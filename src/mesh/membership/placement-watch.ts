@@ -1,5 +1,6 @@
 // Warns about weights and zones with which the node's ring or one of its groups places keys badly.
 
+import { listText, type WarningCode } from '../../base/index.ts';
 import {
 	groupsOf,
 	nearWeightStep,
@@ -9,8 +10,8 @@ import {
 	totalWeight,
 	type ZoneMember,
 } from '../../ring/index.ts';
-import { listText, type StatusSource } from '../../status/index.ts';
-import type { MeshEvent, WarningCode } from '../../swim/index.ts';
+import type { StatusSource } from '../../status/index.ts';
+import type { MeshEvent } from '../../swim/index.ts';
 import type { Scope } from '../runtime/scope.ts';
 
 /** Changes are checked together after this time, which is enough for a starting node to learn the members. */

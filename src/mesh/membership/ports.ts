@@ -1,8 +1,9 @@
 // Binds the port of a node, which with `portCount` is the first free one, and finds the ports that peers have taken.
 
+import { type Address, formatAddress } from '../../base/index.ts';
 import type { Discovery } from '../../discovery/index.ts';
 import { defaultBindHost, type HostRoutes, type Transport, TransportError } from '../../net/index.ts';
-import { type Address, addressesOfSeed, type Config, formatAddress, type PortRange } from '../../swim/index.ts';
+import { addressesOfSeed, type Config, type PortRange } from '../../swim/index.ts';
 import { causedBy } from '../api/errors.ts';
 import type { Mesh, MeshOptions } from '../api/mesh.ts';
 import { DEFAULT_PORT, withPortSuffix } from '../arguments/options.ts';

@@ -1,7 +1,8 @@
 // Makes a node without keys or an allow list ignore public addresses, and reports the first one.
 
+import type { Address } from '../../base/index.ts';
 import { REJECTION_CAUSES, type StatusSource } from '../../status/index.ts';
-import { type Address, isPublicIPv4, type Memberlist } from '../../swim/index.ts';
+import { isPublicIPv4, type Memberlist } from '../../swim/index.ts';
 import type { LinkSecurity } from '../../wire/index.ts';
 import type { MeshOptions } from '../api/mesh.ts';
 import type { Scope } from '../runtime/scope.ts';

@@ -1,16 +1,8 @@
 // Detects an advertised address at which a running node cannot be reached, such as that of a container on a bridge.
 
-import { label, type StatusSource, type UnreachableAddress } from '../../status/index.ts';
-import {
-	type Address,
-	formatAddress,
-	type Instant,
-	isMarkChange,
-	type JoinAnswer,
-	type Member,
-	type MeshEvent,
-	sameAddress,
-} from '../../swim/index.ts';
+import { type Address, formatAddress, label, sameAddress } from '../../base/index.ts';
+import type { StatusSource, UnreachableAddress } from '../../status/index.ts';
+import { type Instant, isMarkChange, type JoinAnswer, type Member, type MeshEvent } from '../../swim/index.ts';
 import type { Scope } from '../runtime/scope.ts';
 
 export interface ReachabilityParts {

@@ -1,8 +1,9 @@
 // Ends the loop of a handler that forwards the keys that it does not own, while its node leaves without a drain.
 // `owns` is false on that node, but the other members still route its keys to it, and so send each request back.
 
+import { xxHash32 } from '../../base/index.ts';
 import { weightOf } from '../../ring/index.ts';
-import { type Member, xxHash32 } from '../../swim/index.ts';
+import type { Member } from '../../swim/index.ts';
 import type { Message } from '../api/message.ts';
 import type { KeyRequest } from './key-call.ts';
 

@@ -1,7 +1,7 @@
 // The encoding of headers, their limit, and their place in a record.
 
 import { expect, it } from 'vitest';
-import { utf8 } from '../../swim/index.ts';
+import { utf8 } from '../../base/index.ts';
 import { decodeMessage, decodeTopic, encodeMessage } from './envelope.ts';
 import { decodeHeaders, encodeHeaders } from './headers.ts';
 

@@ -1,7 +1,7 @@
 // The headers of a message: a few named strings, such as a trace context, encoded as a JSON object.
 
 import { Buffer } from 'node:buffer';
-import { utf8Text } from '../../swim/index.ts';
+import { utf8Text } from '../../base/index.ts';
 
 export const HEADER_BYTES_MAX = 512;
 

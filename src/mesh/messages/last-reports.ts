@@ -1,6 +1,6 @@
 // The last step before a node announces its leave: it reports what it has lost, or asks other members to report it.
 
-import { plural } from '../../status/index.ts';
+import { plural } from '../../base/index.ts';
 import { Kind } from '../../swim/index.ts';
 import type { Channel } from '../channels/channel.ts';
 import { Notice } from '../channels/outgoing.ts';

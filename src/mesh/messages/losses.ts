@@ -1,7 +1,7 @@
 // Reports lost messages to the user: as warnings at a limited rate, in the status, and by the event `missed`.
 
-import { type MessagesStatus, plural } from '../../status/index.ts';
-import type { WarningCode } from '../../swim/index.ts';
+import { plural, type WarningCode } from '../../base/index.ts';
+import type { MessagesStatus } from '../../status/index.ts';
 import type { Scope } from '../runtime/scope.ts';
 import type { MissedEvents } from './missed-events.ts';
 

@@ -1,8 +1,9 @@
 // Sends the broadcasts of a delegate to members of 0.16.0, which ignore them on a channel. Such a member delivers each
 // numbered direct message once, so a broadcast goes in several copies, and no acknowledgement is awaited.
 
+import { utf8 } from '../../base/index.ts';
 import type { Transport } from '../../net/index.ts';
-import { type Codec, isLive, Kind, type Member, type Memberlist, supports, utf8 } from '../../swim/index.ts';
+import { type Codec, isLive, Kind, type Member, type Memberlist, supports } from '../../swim/index.ts';
 import type { Scope } from '../runtime/scope.ts';
 
 /** When the other copies follow the first. A member ignores a node that has just joined, until gossip brings its record. */

@@ -3,8 +3,8 @@
 import { expect, it, vi } from 'vitest';
 import { testScope } from '../../../test/support/scope.ts';
 import { testMember } from '../../../test/support/status-source.ts';
+import { EMPTY, seededRandom, utf8 } from '../../base/index.ts';
 import { QueryFlag } from '../../serf/index.ts';
-import { EMPTY, seededRandom, utf8 } from '../../swim/index.ts';
 import { Scope } from '../runtime/scope.ts';
 import type { Losses } from './losses.ts';
 import type { MessageTraces } from './message-traces.ts';

@@ -1,8 +1,9 @@
 // Implements `Registry`: keeps the entries of this process, sends their changes, and lists them with the copies.
 
 import { inspect } from 'node:util';
+import { excerpt } from '../../base/index.ts';
 import type { RegistryStatus } from '../../status/index.ts';
-import { excerpt, Kind, type Memberlist } from '../../swim/index.ts';
+import { Kind, type Memberlist } from '../../swim/index.ts';
 import { meshError } from '../api/errors.ts';
 import type { ListenerOptions } from '../api/registration.ts';
 import type { Registry, RegistryChange, RegistryEntry, RegistryHandle } from '../api/registry.ts';

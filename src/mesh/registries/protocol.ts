@@ -1,7 +1,7 @@
 // The records of registries, and their limits (X34: registries).
 
 import { Buffer } from 'node:buffer';
-import { utf8Text } from '../../swim/index.ts';
+import { utf8Text } from '../../base/index.ts';
 
 /** docs/limits.md explains them. */
 export const REGISTRY_LIMITS = {

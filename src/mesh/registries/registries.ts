@@ -1,8 +1,9 @@
 // The registries of a node: opens them, and passes records and membership events on to them.
 
 import { inspect } from 'node:util';
+import { excerpt, rejectUnknownOptions, sameAddress } from '../../base/index.ts';
 import type { RegistryStatus } from '../../status/index.ts';
-import { excerpt, isLive, Kind, type MeshEvent, rejectUnknownOptions, sameAddress } from '../../swim/index.ts';
+import { isLive, Kind, type MeshEvent } from '../../swim/index.ts';
 import type { Registry, RegistryOptions } from '../api/registry.ts';
 import { checkChannels } from '../arguments/needs-channels.ts';
 import type { Channel } from '../channels/channel.ts';

@@ -1,7 +1,7 @@
 // Turns the failures of an application's delegate or transport into warnings, because the protocol expects none.
 
+import { isPlainPromise } from '../../base/index.ts';
 import type { Transport } from '../../net/index.ts';
-import { isPlainPromise } from '../../swim/index.ts';
 import type { Scope } from './scope.ts';
 
 /** The shortest time between two warnings about one method, which can fail for every packet. */

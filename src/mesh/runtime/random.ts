@@ -1,7 +1,7 @@
 // Secure random numbers for the protocol, read in blocks, so that sequence numbers and nonces are unpredictable.
 
 import { randomFillSync } from 'node:crypto';
-import type { Random } from '../../swim/index.ts';
+import type { Random } from '../../base/index.ts';
 
 const BLOCK_WORDS = 256;
 

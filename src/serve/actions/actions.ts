@@ -1,5 +1,6 @@
 // The table of all actions of the Flight API, used to run them and to list them.
 
+import { textStart } from '../../base/index.ts';
 import {
 	type DiscoveryObject,
 	discoveryObject,
@@ -12,7 +13,6 @@ import {
 	viewsObject,
 	type WhyDocument,
 } from '../../status/index.ts';
-import { textStart } from '../../swim/index.ts';
 import { doctorRequest, info, join, leave, liveAbout, ring, tag, why } from './answers.ts';
 import { type Body, flag, optionalNumber } from './body.ts';
 import type {

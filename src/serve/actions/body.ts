@@ -1,7 +1,6 @@
 // Parses the JSON body of an action and checks its keys and values.
 
-import { parseRfc3339 } from '../../status/index.ts';
-import { jsonSizeProblem, textStart } from '../../swim/index.ts';
+import { jsonSizeProblem, parseRfc3339, textStart } from '../../base/index.ts';
 import { FlightError } from './error.ts';
 
 export type Body = Readonly<Record<string, unknown>>;

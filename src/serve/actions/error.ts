@@ -1,6 +1,6 @@
 // Errors of Flight actions, on the server and the client.
 
-import { printable } from '../../status/index.ts';
+import { printable } from '../../base/index.ts';
 
 /** gRPC status codes by number. A copy, so that clients need not load the gRPC library. */
 export const STATUS_NAMES = [

@@ -1,6 +1,7 @@
 // Adds the present conditions of the node to what the checks have measured.
 
-import { type Condition, causeText, rfc3339 } from '../../status/index.ts';
+import { rfc3339 } from '../../base/index.ts';
+import { type Condition, causeText } from '../../status/index.ts';
 import type { CheckId } from './context.ts';
 import { combined, type Finding, fail, warn } from './finding.ts';
 

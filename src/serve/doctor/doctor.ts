@@ -1,9 +1,10 @@
 // The doctor: runs checks on the node in its own process. It changes nothing.
 
+import { ipBytes, quote } from '../../base/index.ts';
 import { recheck } from '../../discovery/index.ts';
 import { type Mesh, MeshError, oneSocketReasonOf } from '../../mesh/index.ts';
 import { conditionsOf, encryptionOf, type SettingFormat } from '../../status/index.ts';
-import { ipBytes, isLive, type Member, quote } from '../../swim/index.ts';
+import { isLive, type Member } from '../../swim/index.ts';
 import type { ClientTls } from '../flight/index.ts';
 import { longestPing } from './checks/mtu.ts';
 import { CHECKS } from './checks.ts';

@@ -3,9 +3,9 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { freePort } from '../../../test/support/ports.ts';
 import { until } from '../../../test/support/until.ts';
+import { type Address, formatAddress } from '../../base/index.ts';
 import { createMesh, type Mesh, type MeshOptions } from '../../mesh/index.ts';
 import { asVariable } from '../../status/index.ts';
-import { type Address, formatAddress } from '../../swim/index.ts';
 import { Doctor } from './doctor.ts';
 import type { CheckReport } from './report.ts';
 

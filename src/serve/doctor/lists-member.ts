@@ -1,6 +1,7 @@
 // Asks the process at an address about a member, to distinguish a second address from a second process.
 
-import { type Address, type Member, sameAddress } from '../../swim/index.ts';
+import { type Address, sameAddress } from '../../base/index.ts';
+import type { Member } from '../../swim/index.ts';
 import { type DoctorContext, pingWaitMs } from './context.ts';
 
 /** Whether the process at `to` lists the member with this address. A process lists itself with the one that it advertises. */

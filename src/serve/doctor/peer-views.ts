@@ -1,8 +1,9 @@
 // Asks other members for their view of the cluster, through their status APIs.
 
+import { formatAddress } from '../../base/index.ts';
 import { parsePeer } from '../../discovery/index.ts';
 import type { RingObject, StatusSource } from '../../status/index.ts';
-import { formatAddress, isLive, type Member } from '../../swim/index.ts';
+import { isLive, type Member } from '../../swim/index.ts';
 import { FlightError } from '../actions/index.ts';
 import { type ClientTls, callAction } from '../flight/index.ts';
 

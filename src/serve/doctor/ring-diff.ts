@@ -1,6 +1,7 @@
 // Finds members whose ring differs from that of this node, by asking their status APIs.
 
-import { type OtherView, type RingDifference, rfc3339, type StatusSource } from '../../status/index.ts';
+import { rfc3339 } from '../../base/index.ts';
+import type { OtherView, RingDifference, StatusSource } from '../../status/index.ts';
 import type { ClientTls } from '../flight/index.ts';
 import { askPeers, type PeerView } from './peer-views.ts';
 

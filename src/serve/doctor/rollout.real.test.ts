@@ -3,10 +3,10 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { startNameServer } from '../../../test/support/name-server.ts';
 import { until } from '../../../test/support/until.ts';
+import { formatAddress } from '../../base/index.ts';
 import { createDnsDiscovery } from '../../discovery/index.ts';
 import { createMesh } from '../../mesh/index.ts';
 import { asOption } from '../../status/index.ts';
-import { formatAddress } from '../../swim/index.ts';
 import { Doctor } from './doctor.ts';
 
 const RECORD = '_gossip._udp.mesh.test';

@@ -1,7 +1,8 @@
 // Sends a ping over TCP, like memberlist's fallback probe, and reports how it failed.
 
 import { connect } from 'node:net';
-import { type Address, type Codec, type StreamHandler, utf8, WireError } from '../../swim/index.ts';
+import { type Address, utf8 } from '../../base/index.ts';
+import { type Codec, type StreamHandler, WireError } from '../../swim/index.ts';
 
 /**
  * `answered`: ack received. `refused`: no process listens, or a firewall refuses. `unreachable`: no connection in time,

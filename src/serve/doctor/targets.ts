@@ -1,9 +1,10 @@
 // Selects the targets of the doctor's pings: some members, problematic ones first, and discovered addresses without a member.
 
 import { randomInt } from 'node:crypto';
+import { type Address, formatAddress } from '../../base/index.ts';
 import type { DiscoveryHealth } from '../../discovery/index.ts';
 import { isBehindCut, type StatusSource } from '../../status/index.ts';
-import { type Address, formatAddress, isLive, type Member } from '../../swim/index.ts';
+import { isLive, type Member } from '../../swim/index.ts';
 
 export interface Target {
 	/** `member`: alive or suspect. `dead`: recently died. `address`: discovered, but not the address of a live member. */

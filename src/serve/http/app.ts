@@ -2,15 +2,8 @@
 
 import { type Context, Hono } from 'hono';
 import { secureHeaders } from 'hono/secure-headers';
-import {
-	type LiveAbout,
-	noMemberText,
-	parseRfc3339,
-	ringObject,
-	type StatusSource,
-	whyDocument,
-} from '../../status/index.ts';
-import { textStart } from '../../swim/index.ts';
+import { parseRfc3339, textStart } from '../../base/index.ts';
+import { type LiveAbout, noMemberText, ringObject, type StatusSource, whyDocument } from '../../status/index.ts';
 import { MAX_OWNERS, type NodeQueries, withLocalAdvice } from '../actions/index.ts';
 import { HttpActions } from './actions.ts';
 import { discoveryDocument, eventsDocument, healthDocument, identityDocument, membersDocument } from './api.ts';

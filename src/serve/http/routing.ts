@@ -1,7 +1,7 @@
 // GET /api/v1/route and /api/v1/replicas, and the group parameters that /api/v1/ring shares with them.
 
 import type { Context } from 'hono';
-import { textStart } from '../../swim/index.ts';
+import { textStart } from '../../base/index.ts';
 import { FlightError, groupRequest, routes } from '../actions/index.ts';
 import { errorResponse } from './actions.ts';
 import type { HttpViews } from './views.ts';

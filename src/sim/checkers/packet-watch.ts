@@ -1,6 +1,7 @@
 // Decodes packets for the checkers with the real codec, collecting their updates and decoding errors.
 
-import { type Address, type Alive, type Codec, ipText, type PacketHandler, utf8Text } from '../../swim/index.ts';
+import { type Address, ipText, utf8Text } from '../../base/index.ts';
+import type { Alive, Codec, PacketHandler } from '../../swim/index.ts';
 import { createCodec } from '../../wire/index.ts';
 
 /** An alive message outside a state transfer. */

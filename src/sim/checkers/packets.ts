@@ -1,6 +1,6 @@
 // Checks that packets respect the size and update limits, use valid sequence numbers, and can be decoded.
 
-import { formatAddress } from '../../swim/index.ts';
+import { formatAddress } from '../../base/index.ts';
 import type { SimHost } from '../host.ts';
 import { type CheckerKind, line } from './checker.ts';
 import { PacketWatch } from './packet-watch.ts';

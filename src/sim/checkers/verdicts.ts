@@ -1,6 +1,6 @@
 // Checks that a host never declares a member dead after receiving its refutation.
 
-import { sameAddress } from '../../swim/index.ts';
+import { sameAddress } from '../../base/index.ts';
 import type { SimHost } from '../host.ts';
 import type { SimTime } from '../time-queue.ts';
 import { type CheckerKind, line } from './checker.ts';

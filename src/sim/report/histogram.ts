@@ -1,6 +1,6 @@
 // A histogram of durations, with median, 99th percentile and the bound.
 
-import { quantile } from '../../status/index.ts';
+import { quantile } from '../../base/index.ts';
 import { element, linear, type Markup, textAt, ticks, timeTicks } from './svg.ts';
 import { tickText } from './time-axis.ts';
 

@@ -1,6 +1,6 @@
 // The HTML report of a run: result, key figures, timeline, member states and histograms.
 
-import { durationText } from '../../status/index.ts';
+import { durationText } from '../../base/index.ts';
 import type { SimReport, Violation } from '../simulate.ts';
 import type { RunStatistics } from '../statistics.ts';
 import { type SimSummary, type SummaryRow, simTimeText } from '../summary.ts';

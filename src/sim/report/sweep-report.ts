@@ -1,6 +1,6 @@
 // The HTML report of a parameter sweep: detection time, false positives and traffic as functions of one parameter.
 
-import { durationText } from '../../status/index.ts';
+import { durationText } from '../../base/index.ts';
 import { heading, legend, page, section, table } from './page.ts';
 import { element, escapeText, linear, type Markup, textAt, ticks } from './svg.ts';
 import { tickText } from './time-axis.ts';

@@ -1,6 +1,6 @@
 // The time axis shared by all plots of a report, so that simultaneous events line up.
 
-import { durationText } from '../../status/index.ts';
+import { durationText } from '../../base/index.ts';
 import type { SimTime } from '../time-queue.ts';
 import { element, linear, type Markup, type Scale, textAt, timeTicks } from './svg.ts';
 

@@ -1,6 +1,6 @@
 // A sample of durations and its quantiles.
 
-import { quantile } from '../../status/index.ts';
+import { quantile } from '../../base/index.ts';
 
 /** Quantiles of durations in milliseconds; null if there are no samples. */
 export interface Quantiles {

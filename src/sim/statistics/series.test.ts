@@ -1,7 +1,7 @@
 // Bins, series, levels and quantiles: the arithmetic of the statistics.
 
 import { describe, expect, it } from 'vitest';
-import { quantile } from '../../status/index.ts';
+import { quantile } from '../../base/index.ts';
 import { Sample } from './sample.ts';
 import { Bins, Level, Series } from './series.ts';
 

@@ -1,6 +1,6 @@
 // The type of a condition, and its words. They are apart from the decisions, so that the page does not load those.
 
-import { splitAdvice } from '../format/command-line.ts';
+import { splitAdvice } from '../../base/index.ts';
 
 /** A present problem that the states of the members do not show. Its texts are clauses that are safe to print. */
 export interface Condition {

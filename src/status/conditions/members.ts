@@ -1,8 +1,7 @@
 // What is wrong with members that are alive. Each condition counts all such members, and describes the worst one.
 
+import { label, plural } from '../../base/index.ts';
 import type { Member } from '../../swim/index.ts';
-import { label } from '../format/label.ts';
-import { plural } from '../format/units.ts';
 import { checkFailureOf, checkFailureText } from '../json/health-check.ts';
 import { MARKS } from '../live/probe-mark.ts';
 import type { StatusSource } from '../source.ts';

@@ -1,8 +1,6 @@
 // What is wrong for the service on a node: its isolation, its jobs and its messages.
 
-import { formatAddress } from '../../swim/index.ts';
-import { label } from '../format/label.ts';
-import { countText, plural } from '../format/units.ts';
+import { countText, formatAddress, label, plural } from '../../base/index.ts';
 import type { JobStatus } from '../job-status.ts';
 import type { MessagesStatus } from '../messages-status.ts';
 import { libraryTitle } from '../service/library-topics.ts';

@@ -1,6 +1,6 @@
 // The summary of the doctor's report, for the command and the dashboard.
 
-import { plural } from './units.ts';
+import { plural } from '../../base/index.ts';
 
 interface CheckResult {
 	readonly id: string;

@@ -1,8 +1,7 @@
 // Converts events to the form used by logs, JSON APIs and the event stream, with the reason as text.
 
-import { type Address, formatAddress, isMarkChange, type MeshEvent, type MeshEventType } from '../../swim/index.ts';
-import { durationText } from '../format/duration.ts';
-import { rfc3339 } from '../format/rfc3339.ts';
+import { type Address, durationText, formatAddress, rfc3339 } from '../../base/index.ts';
+import { isMarkChange, type MeshEvent, type MeshEventType } from '../../swim/index.ts';
 import type { StatusSource } from '../source.ts';
 import { accuserOf, explainWhy } from '../why/explain.ts';
 

@@ -1,6 +1,6 @@
 // Words the marks of a member, which show problems that its state does not.
 
-import { label } from '../format/label.ts';
+import { label } from '../../base/index.ts';
 import type { MemberMarks } from './member-object.ts';
 
 /** What follows the state: `, degraded`, `, silent`, `, cut path, detour via api-3`, or nothing. */

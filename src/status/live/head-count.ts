@@ -1,7 +1,7 @@
 // The first line of a verdict about failed members: how many they are, and where.
 
+import { countText } from '../../base/index.ts';
 import { State } from '../../swim/index.ts';
-import { countText } from '../format/units.ts';
 import type { LiveMember, LiveSnapshot } from './live.ts';
 import { problems } from './problems.ts';
 import { dead, type Part, suspect } from './verdict-parts.ts';

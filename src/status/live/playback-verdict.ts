@@ -1,6 +1,6 @@
 // What the verdict of a playback says in addition to the view of one node, or in its place.
 
-import { plural } from '../format/units.ts';
+import { plural } from '../../base/index.ts';
 import type { LiveSnapshot } from './live.ts';
 import type { Verdict } from './verdict.ts';
 import { dead, member } from './verdict-parts.ts';

@@ -1,7 +1,7 @@
 // Encodes the result of a probe as one character, so that long probe histories are compact strings.
 
+import { quantile } from '../../base/index.ts';
 import type { ProbeAnswer } from '../../swim/index.ts';
-import { quantile } from '../quantile.ts';
 
 /** Round-trip times from 0.05 ms to 3 s are quantised in steps of 15 %, which is precise enough for charts. */
 const FIRST_MS = 0.05;

@@ -1,6 +1,6 @@
 // Counts recent suspicions and deaths, because a member that flaps or keeps crashing is alive most of the time.
 
-import { countText, plural, spanText, timesText } from '../format/units.ts';
+import { countText, plural, spanText, timesText } from '../../base/index.ts';
 import type { LiveChange, WallMs } from './live.ts';
 
 const WINDOW_MS = 120_000;

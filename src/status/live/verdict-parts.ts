@@ -1,6 +1,6 @@
 // The styled fragments of which a verdict consists.
 
-import { countText } from '../format/units.ts';
+import { countText } from '../../base/index.ts';
 
 /** A text fragment, optionally with a style. */
 export type Part = string | { readonly text: string; readonly tone: 'suspect' | 'dead' | 'strong' | 'member' };

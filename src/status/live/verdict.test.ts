@@ -3,9 +3,9 @@
 import { describe, expect, it } from 'vitest';
 import { liveMember, liveSnapshot } from '../../../dashboard/state/samples.ts';
 import { testMember, testSource } from '../../../test/support/status-source.ts';
+import { clock } from '../../base/clock.ts';
 import type { Member } from '../../swim/index.ts';
 import { otherConditions } from '../conditions/conditions.ts';
-import { clock } from '../format/clock.ts';
 import type { StatusSource } from '../source.ts';
 import type { LiveSnapshot } from './live.ts';
 import { plainText, type VerdictContext, verdictOf } from './verdict.ts';

@@ -1,8 +1,8 @@
 // The titles of the library's own topics.
 
 import { expect, it } from 'vitest';
+import { utf8, xxHash32 } from '../../base/index.ts';
 import { checkTopic, copyTopic } from '../../rate-limit/protocol.ts';
-import { utf8, xxHash32 } from '../../swim/index.ts';
 import { libraryTitle } from './library-topics.ts';
 
 const hashOf = (namespace: string): string => xxHash32(utf8(namespace)).toString(16);

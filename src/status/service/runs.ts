@@ -1,7 +1,6 @@
 // Where a job runs, and the latest run of a schedule, in words for `info`, the doctor and the dashboard.
 
-import { label } from '../format/label.ts';
-import { plural } from '../format/units.ts';
+import { label, plural } from '../../base/index.ts';
 import type { JobStatus, RunStatus } from '../job-status.ts';
 
 /** Such as `b runs it, because a has not registered it`; undefined without a stand-in. */

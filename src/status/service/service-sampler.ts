@@ -1,11 +1,10 @@
 // Samples the service of a node for the live stream, at a size and a rate that do not grow with its jobs or topics.
 
+import { label, listText } from '../../base/index.ts';
 import { groupsOf, type Placement } from '../../ring/index.ts';
 import type { Instant, Member } from '../../swim/index.ts';
 import type { ServiceCondition } from '../conditions/condition.ts';
 import { jobAdvice, serviceConditions } from '../conditions/service.ts';
-import { label } from '../format/label.ts';
-import { listText } from '../format/units.ts';
 import { type JobStatus, jobRank, type RunStatus } from '../job-status.ts';
 import { ownerCount } from '../json/ring-object.ts';
 import type { MessagesStatus } from '../messages-status.ts';

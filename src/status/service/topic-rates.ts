@@ -1,6 +1,6 @@
 // Turns the counts of topics into rates between two samples, and selects the busiest for the live stream.
 
-import { label } from '../format/label.ts';
+import { label } from '../../base/index.ts';
 import type { TopicCounts, TopicsStatus } from '../topic-status.ts';
 import type { LiveTopicActivity, LiveTopics } from './service.ts';
 

@@ -1,7 +1,7 @@
 // For `why --at`: finds a member's incident at a past time, and the evidence available then.
 
+import { rfc3339 } from '../../base/index.ts';
 import { type Instant, isMarkChange, type Member, type MemberState, type MeshEvent } from '../../swim/index.ts';
-import { rfc3339 } from '../format/rfc3339.ts';
 import type { StatusSource } from '../source.ts';
 import { timeText } from './causes/likely.ts';
 import { incidentAt, lastSnapshot, type StateEvent } from './episode.ts';

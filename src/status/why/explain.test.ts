@@ -1,7 +1,8 @@
 // Tests the texts for state changes and durations.
 import { describe, expect, it } from 'vitest';
+import { durationText } from '../../base/index.ts';
 import type { Why } from '../../swim/index.ts';
-import { durationText, explainWhy } from '../index.ts';
+import { explainWhy } from '../index.ts';
 
 function probeFailed(helpers: readonly string[], nacks: number, stream = false): Why {
 	return { code: 'probe-failed', sentAt: 1_000, helpers, nacks, stream };

@@ -1,7 +1,7 @@
 // Tells a slow member from a slow network, so that the doctor and `why` propose timeouts only for the network.
 
+import { median } from '../../base/index.ts';
 import { type Instant, isLive } from '../../swim/index.ts';
-import { median } from '../quantile.ts';
 import type { StatusSource } from '../source.ts';
 
 /** A round trip that exceeds this many medians says more about its member than about the network. */

@@ -1,9 +1,9 @@
 // Finds the members that only one side of a state transfer has, whatever their tags (X2: view digest).
 
+import { xxHash32 } from '../../base/index.ts';
 import type { Alive } from '../message.ts';
 import type { Context } from '../state/context.ts';
 import type { Slot } from '../state/member-table.ts';
-import { xxHash32 } from '../xxhash32.ts';
 
 /** Members are given by their name hashes, because those that this node rejects have no slot. */
 export class MemberDiff {

@@ -1,6 +1,6 @@
 // Measures how long updates take to reach this node: one member per interval starts a beacon, and each node records its age when it first arrives (X17: beacons).
 
-import type { Address } from '../address.ts';
+import type { Address } from '../../base/index.ts';
 import type { BeaconMessage } from '../message.ts';
 import type { Context } from '../state/context.ts';
 import { countPropagation } from '../state/counters.ts';

@@ -1,6 +1,6 @@
 // Decides whether another member has the same view as this node, and when to repair a difference (X2: view digest).
 
-import type { Address } from '../address.ts';
+import type { Address } from '../../base/index.ts';
 import type { Instant } from '../member.ts';
 import type { ViewDigest } from '../message.ts';
 import { disseminationMs } from '../state/broadcast-queue.ts';

@@ -2,7 +2,7 @@
 
 import { describe, expect, it, vi } from 'vitest';
 import { PEER_META, recordOf, TestView } from '../../../test/support/machine-context.ts';
-import { utf8 } from '../bytes.ts';
+import { utf8 } from '../../base/bytes.ts';
 import type { PacketHandler } from '../codec.ts';
 import type { IdentityFields } from '../state/identity.ts';
 import { Contact } from '../state/member-table.ts';

@@ -2,7 +2,7 @@
 
 import { describe, expect, it, vi } from 'vitest';
 import { PEER_META, TestView, testContext } from '../../../test/support/machine-context.ts';
-import { utf8 } from '../bytes.ts';
+import { utf8 } from '../../base/bytes.ts';
 import { Contact } from '../state/member-table.ts';
 import { Timer } from '../state/timers.ts';
 import { Suspicion } from './suspicion.ts';

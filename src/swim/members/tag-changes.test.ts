@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { recordOf, TestView } from '../../../test/support/machine-context.ts';
-import { EMPTY, utf8 } from '../bytes.ts';
+import { EMPTY, utf8 } from '../../base/bytes.ts';
 import { State } from '../member.ts';
 import type { IdentityFields } from '../state/identity.ts';
 import { listsSelf } from '../streams/push-pull.ts';

@@ -1,6 +1,6 @@
 // Receives the broadcasts of delegates from members of 0.16.0, which repeat them until they are acknowledged.
 
-import { utf8 } from '../bytes.ts';
+import { utf8 } from '../../base/index.ts';
 import type { DirectMessage } from '../message.ts';
 import type { Context } from '../state/context.ts';
 import type { Identity } from '../state/identity.ts';

@@ -1,6 +1,6 @@
 // Keeps idle TCP connections to a few members. The kernel closes them when a process ends (X27: watches).
 
-import { sameAddress } from '../address.ts';
+import { sameAddress } from '../../base/index.ts';
 import type { StreamId, StreamInput } from '../io.ts';
 import type { Instant } from '../member.ts';
 import type { Context } from '../state/context.ts';

@@ -1,8 +1,8 @@
 // Tests the address book: selection, size limit and eviction.
 import { describe, expect, it } from 'vitest';
-import type { Address } from '../address.ts';
-import { utf8 } from '../bytes.ts';
-import { seededRandom } from '../random.ts';
+import type { Address } from '../../base/address.ts';
+import { utf8 } from '../../base/bytes.ts';
+import { seededRandom } from '../../base/random.ts';
 import { AddressBook, type Target, targetAt } from './address-book.ts';
 
 const at = (port: number): Address => ({ host: '10.0.0.1', port });

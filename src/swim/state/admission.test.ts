@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { utf8 } from '../bytes.ts';
+import { utf8 } from '../../base/bytes.ts';
 import { Admission } from './admission.ts';
 
 describe('networks', () => {

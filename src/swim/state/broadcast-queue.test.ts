@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { utf8 } from '../../base/bytes.ts';
 import { createCodec } from '../../wire/index.ts';
-import { utf8 } from '../bytes.ts';
 import type { Codec } from '../codec.ts';
 import { BroadcastQueue, retransmitLimit } from './broadcast-queue.ts';
 import { newCounters } from './counters.ts';

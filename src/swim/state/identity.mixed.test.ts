@@ -1,8 +1,8 @@
 // Tests the interning of identities and the parsing of their extension version.
 import { describe, expect, it } from 'vitest';
 import { slowIt } from '../../../test/support/slow.ts';
-import { ipBytes } from '../address.ts';
-import { utf8 } from '../bytes.ts';
+import { ipBytes } from '../../base/address.ts';
+import { utf8 } from '../../base/bytes.ts';
 import { fieldsOf, type IdentityFields, IdentityPool, sameIdentity } from './identity.ts';
 
 function fields(change: Partial<IdentityFields> = {}): IdentityFields {

@@ -1,6 +1,6 @@
 // Decides whether a joining node backs off, because its peers answer late (X31: busy joins).
 
-import { type Address, sameAddress } from '../address.ts';
+import { type Address, sameAddress } from '../../base/index.ts';
 import { FAN_IN_MAX } from '../fan-in.ts';
 import type { Instant } from '../member.ts';
 import type { Context } from './context.ts';

@@ -1,7 +1,7 @@
 // Tests that bulk loading members is equivalent to inserting them one by one.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { utf8 } from '../bytes.ts';
+import { utf8 } from '../../base/bytes.ts';
 import { State } from '../member.ts';
 import { type Identity, IdentityPool } from './identity.ts';
 import { KnownMembers } from './known-members.ts';

@@ -2,9 +2,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { slowIt } from '../../../test/support/slow.ts';
-import { ByteRange, utf8 } from '../bytes.ts';
+import { ByteRange, utf8 } from '../../base/bytes.ts';
+import { xxHash32 } from '../../base/xxhash32.ts';
 import { State } from '../member.ts';
-import { xxHash32 } from '../xxhash32.ts';
 import { type Identity, IdentityPool } from './identity.ts';
 import { MemberTable, NO_SLOT } from './member-table.ts';
 

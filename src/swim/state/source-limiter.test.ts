@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { INJECTOR_ADDRESS, Injector } from '../../../test/support/injector.ts';
 import { MachineWorld } from '../../../test/support/world.ts';
-import { utf8 } from '../bytes.ts';
+import { utf8 } from '../../base/bytes.ts';
 import { State } from '../member.ts';
 import { IdentityPool } from './identity.ts';
 import { MemberTable } from './member-table.ts';

@@ -1,6 +1,6 @@
 // Counts rejected input by host, and ignores hosts that flood this node with invalid packets.
 
-import type { Address } from '../address.ts';
+import type { Address } from '../../base/index.ts';
 import type { Instant } from '../member.ts';
 import type { MemberTable } from './member-table.ts';
 

@@ -1,6 +1,6 @@
 // Tests the tombstones of removed members.
 import { describe, expect, it } from 'vitest';
-import { utf8 } from '../bytes.ts';
+import { utf8 } from '../../base/bytes.ts';
 import { State } from '../member.ts';
 import { Tombstones } from './tombstones.ts';
 

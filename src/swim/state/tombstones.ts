@@ -1,7 +1,7 @@
 // Tombstones of members that are no longer in the table. They reject old updates, which would bring the members back (X5: tombstones).
 
+import { xxHash32 } from '../../base/index.ts';
 import { type Instant, State, supersedes } from '../member.ts';
-import { xxHash32 } from '../xxhash32.ts';
 
 interface Tombstone {
 	readonly incarnation: number;

@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { TestView } from '../../../test/support/machine-context.ts';
-import { utf8 } from '../bytes.ts';
+import { utf8 } from '../../base/bytes.ts';
 import { State } from '../member.ts';
 import { IdentityPool } from './identity.ts';
 import { MemberTable, type Slot } from './member-table.ts';

@@ -1,9 +1,9 @@
 // Tests that the view digest depends only on the member records.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { ipBytes } from '../address.ts';
-import { utf8 } from '../bytes.ts';
-import { xxHash32 } from '../xxhash32.ts';
+import { ipBytes } from '../../base/address.ts';
+import { utf8 } from '../../base/bytes.ts';
+import { xxHash32 } from '../../base/xxhash32.ts';
 import { type Identity, IdentityPool } from './identity.ts';
 import { BUCKETS, bucketOf, bucketStart, DigestSums } from './view-digest.ts';
 

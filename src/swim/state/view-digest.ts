@@ -1,7 +1,7 @@
 // The view digest: two checksums over the live members, used to compare views between nodes.
 
+import { xxHash32 } from '../../base/index.ts';
 import type { ViewDigest } from '../message.ts';
-import { xxHash32 } from '../xxhash32.ts';
 import type { Identity } from './identity.ts';
 
 export const BUCKETS = 128;

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { PEER_META, recordOf, TestView } from '../../../test/support/machine-context.ts';
-import { utf8Text } from '../bytes.ts';
+import { utf8Text } from '../../base/bytes.ts';
 import { State } from '../member.ts';
 import type { PushPullNode } from '../message.ts';
 import { localState, mergeRemoteState } from './push-pull.ts';

@@ -1,12 +1,12 @@
 // Records the results of a discovery provider until the test ends.
 
 import { expect, onTestFinished } from 'vitest';
+import { formatAddress } from '../../../src/base/index.ts';
 import {
 	createKubernetesDiscovery,
 	type Discovery,
 	type KubernetesDiscoveryOptions,
 } from '../../../src/discovery/index.ts';
-import { formatAddress } from '../../../src/swim/index.ts';
 
 const SOON = { timeout: 30_000, interval: 20 };
 

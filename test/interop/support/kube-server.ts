@@ -4,7 +4,7 @@ import { generateKeyPairSync, randomUUID } from 'node:crypto';
 import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
-import { formatAddress } from '../../../src/swim/index.ts';
+import { formatAddress } from '../../../src/base/index.ts';
 import { Agent } from '../../netns/support/agent.ts';
 import { type Host, run } from '../../netns/support/namespaces.ts';
 import { toolPath } from '../../support/kube-tools.ts';

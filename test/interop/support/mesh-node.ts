@@ -1,7 +1,7 @@
 // A child process that runs a node, controlled by IPC messages from the test.
 
+import type { Address } from '../../../src/base/index.ts';
 import { createMesh, type MeshError, type MeshOptions, type Message } from '../../../src/mesh/index.ts';
-import type { Address } from '../../../src/swim/index.ts';
 
 /** The options that can be serialised as JSON. */
 export type NodeOptions = Omit<

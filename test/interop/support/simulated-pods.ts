@@ -1,9 +1,9 @@
 // Runs the pods of rendered releases as simulated nodes, with the discovery and the scrapes that Kubernetes gives them.
 
+import type { Address } from '../../../src/base/index.ts';
 import type { Discovery } from '../../../src/discovery/index.ts';
 import { Latest } from '../../../src/discovery/latest.ts';
 import type { Mesh } from '../../../src/mesh/index.ts';
-import type { Address } from '../../../src/swim/index.ts';
 import type { NodeOptions, TestCluster } from '../../../src/testing/index.ts';
 import type { KubeObject } from './helm.ts';
 import { environmentOf } from './image-pod.ts';

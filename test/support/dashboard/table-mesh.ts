@@ -1,15 +1,8 @@
 // A scripted view of a large cluster, for dashboard tests and screenshots. Simulating it would take minutes.
 
+import { randomBelow, seededRandom } from '../../../src/base/index.ts';
 import { createHashRing } from '../../../src/ring/index.ts';
-import {
-	type Instant,
-	type Member,
-	type MemberState,
-	type MeshEvent,
-	randomBelow,
-	seededRandom,
-	type Why,
-} from '../../../src/swim/index.ts';
+import type { Instant, Member, MemberState, MeshEvent, Why } from '../../../src/swim/index.ts';
 import { type TestSource, testMember, testSource, WALL_OFFSET_MS } from '../status-source.ts';
 import type { SimMesh, Story } from './sim-mesh.ts';
 

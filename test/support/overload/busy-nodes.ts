@@ -1,7 +1,7 @@
 // Runs a short fault on whole nodes, some of which have long event loop turns and answer requests.
 
+import { randomBelow, seededRandom } from '../../../src/base/index.ts';
 import type { Mesh } from '../../../src/mesh/index.ts';
-import { randomBelow, seededRandom } from '../../../src/swim/index.ts';
 import { runCluster } from '../../../src/testing/index.ts';
 import type { SimCluster } from '../../../src/testing/sim-cluster.ts';
 import { Deployment } from '../week/deployment.ts';

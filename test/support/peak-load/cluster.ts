@@ -1,8 +1,8 @@
 // The idle members of a peak-load cell, in one process. They start the busy members, call them, and count what fails.
 
 import { setTimeout } from 'node:timers/promises';
+import { quantile } from '../../../src/base/index.ts';
 import { createMesh, type Mesh } from '../../../src/exports/mesh.ts';
-import { quantile } from '../../../src/status/index.ts';
 import type { Running } from '../running.ts';
 import { holdsWithin, until } from '../until.ts';
 import type { BusyAddresses } from './busy-member.ts';

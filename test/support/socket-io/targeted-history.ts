@@ -1,8 +1,8 @@
 // A seeded history of joins, events and faults. Each process runs a targeted server beside a control without the option,
 // under another key. Both do the same, so the control shows which events a client would get.
 
+import { seededRandom } from '../../../src/base/index.ts';
 import type { Mesh } from '../../../src/mesh/index.ts';
-import { seededRandom } from '../../../src/swim/index.ts';
 import { runCluster, type TestCluster } from '../../../src/testing/index.ts';
 import { converged } from '../simulated.ts';
 import { chatOn } from './chats.ts';

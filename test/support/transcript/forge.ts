@@ -1,6 +1,7 @@
 // Injects forged packets, from a non-member or with a spoofed source address.
 
-import { type Address, type Identity, IdentityPool, ipBytes, type Member, utf8 } from '../../../src/swim/index.ts';
+import { type Address, ipBytes, utf8 } from '../../../src/base/index.ts';
+import { type Identity, IdentityPool, type Member } from '../../../src/swim/index.ts';
 import { createCodec } from '../../../src/wire/index.ts';
 import { describePacket } from './describe.ts';
 import type { Scene } from './scene.ts';

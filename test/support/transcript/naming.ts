@@ -1,7 +1,8 @@
 // Formats names and numbers relative to the run, so that transcript lines survive unrelated changes.
 
+import { type Address, formatAddress } from '../../../src/base/index.ts';
 import type { SimHost } from '../../../src/sim/host.ts';
-import { type Address, type Codec, formatAddress, type Member, type PacketHandler } from '../../../src/swim/index.ts';
+import type { Codec, Member, PacketHandler } from '../../../src/swim/index.ts';
 import type { Naming } from './describe.ts';
 
 /**

@@ -1,9 +1,10 @@
 // The state of a running script: a simulated cluster, its hosts by label, and the transcript.
 
+import { type Address, sameAddress } from '../../../src/base/index.ts';
 import { Cluster, type HostOptions } from '../../../src/sim/cluster.ts';
 import type { SimHost } from '../../../src/sim/host.ts';
 import { CALM } from '../../../src/sim/network.ts';
-import { type Address, isLive, type Member, sameAddress } from '../../../src/swim/index.ts';
+import { isLive, type Member } from '../../../src/swim/index.ts';
 import { RelativeNaming } from './naming.ts';
 import { Transcript } from './transcript.ts';
 import { ScriptError } from './words.ts';

@@ -1,17 +1,10 @@
 // Records the events and messages of a simulated cluster as timestamped lines.
 
+import type { Address } from '../../../src/base/index.ts';
 import type { SimHost } from '../../../src/sim/host.ts';
 import type { Observer } from '../../../src/sim/observer.ts';
 import type { SimTime } from '../../../src/sim/time-queue.ts';
-import type {
-	Address,
-	Codec,
-	CommandResult,
-	Input,
-	MeshEvent,
-	NetworkOutput,
-	StreamId,
-} from '../../../src/swim/index.ts';
+import type { Codec, CommandResult, Input, MeshEvent, NetworkOutput, StreamId } from '../../../src/swim/index.ts';
 import { createCodec } from '../../../src/wire/index.ts';
 import {
 	describeEvent,

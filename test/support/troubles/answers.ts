@@ -1,7 +1,8 @@
 // Collects what `why`, the doctor and the headline of one member say, as text.
 
+import { clock } from '../../../src/base/index.ts';
 import type { DoctorReport } from '../../../src/serve/doctor/index.ts';
-import { clock, type LiveSnapshot, plainText, verdictOf, type WhyDocument } from '../../../src/status/index.ts';
+import { type LiveSnapshot, plainText, verdictOf, type WhyDocument } from '../../../src/status/index.ts';
 
 /** `why` is about the other end of the trouble, and `self` is `why` about the member that is asked. */
 export type Tool = 'why' | 'self' | 'doctor' | 'headline';

@@ -1,8 +1,8 @@
 // Check `addr`: whether other members can reach this node at its advertised address.
 
+import { type Address, formatAddress, ipBytes, listText, plural, sameAddress, shellWord } from '../../../base/index.ts';
 import { canonicalHost, canReach, hostInterfaces, isLoopback, isOwnHost, isWildcard } from '../../../net/index.ts';
-import { listText, plural, shellWord } from '../../../status/index.ts';
-import { type Address, formatAddress, ipBytes, isLive, sameAddress } from '../../../swim/index.ts';
+import { isLive } from '../../../swim/index.ts';
 import type { DoctorContext, Surroundings } from '../context.ts';
 import { type Finding, fail, pass, skip, warn } from '../finding.ts';
 import { ADVERTISE_THE_HOST } from '../path-cause.ts';

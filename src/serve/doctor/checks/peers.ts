@@ -1,7 +1,8 @@
 // Check `peers`: duplicate names and addresses, crash loops, and incompatible protocol versions.
 
-import { listText, plural, REFUSAL, recentCrashes, refusalOf, shellWord } from '../../../status/index.ts';
-import { type Address, formatAddress, isLive, type Member, type MeshEvent, sameAddress } from '../../../swim/index.ts';
+import { type Address, formatAddress, listText, plural, sameAddress, shellWord } from '../../../base/index.ts';
+import { REFUSAL, recentCrashes, refusalOf } from '../../../status/index.ts';
+import { isLive, type Member, type MeshEvent } from '../../../swim/index.ts';
 import { type DoctorContext, pingWaitMs } from '../context.ts';
 import { type Finding, fail, pass, pastText, skip, warn } from '../finding.ts';
 import { listsMember } from '../lists-member.ts';

@@ -1,7 +1,8 @@
 // Check `udp-in`: asks members to ping the advertised address of this node, as in an indirect probe.
 
-import { busyText, listText, plural } from '../../../status/index.ts';
-import { formatAddress, isLive } from '../../../swim/index.ts';
+import { formatAddress, listText, plural } from '../../../base/index.ts';
+import { busyText } from '../../../status/index.ts';
+import { isLive } from '../../../swim/index.ts';
 import { pingOrBurst } from '../burst.ts';
 import { type DoctorContext, pingWaitMs } from '../context.ts';
 import { type Finding, fail, pass, skip, type Text, warn } from '../finding.ts';

@@ -1,7 +1,6 @@
 // Check `udp-out`: pings members, recently dead members and discovered addresses over UDP.
 
-import { durationText, listText, median, plural, rttText } from '../../../status/index.ts';
-import { formatAddress } from '../../../swim/index.ts';
+import { durationText, formatAddress, listText, median, plural, rttText } from '../../../base/index.ts';
 import type { DoctorContext } from '../context.ts';
 import { filteredPaths } from '../filtered-paths.ts';
 import { type Finding, fail, pass, skip, warn } from '../finding.ts';

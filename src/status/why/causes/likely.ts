@@ -1,11 +1,8 @@
 // The type of a conclusion, and helpers shared by the rules.
 
+import { listText, rfc3339, rttText, shellWord } from '../../../base/index.ts';
 import { adaptedTimeoutMs, type Instant, type Member } from '../../../swim/index.ts';
-import { shellWord } from '../../format/command-line.ts';
-import { rttText } from '../../format/duration.ts';
-import { rfc3339 } from '../../format/rfc3339.ts';
 import { asVariable, type Setting } from '../../format/settings.ts';
-import { listText } from '../../format/units.ts';
 import type { StatusSource } from '../../source.ts';
 import { type Episode, RECENT_MS, type StateEvent } from '../episode.ts';
 

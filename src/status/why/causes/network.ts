@@ -1,10 +1,8 @@
 // Causes in the network: blocked ports, lost packets, partitions and slow links.
 
-import { type Instant, type Member, sameAddress } from '../../../swim/index.ts';
+import { durationText, plural, rttText, sameAddress, shellWord } from '../../../base/index.ts';
+import type { Instant, Member } from '../../../swim/index.ts';
 import * as conditions from '../../conditions/members.ts';
-import { shellWord } from '../../format/command-line.ts';
-import { durationText, rttText } from '../../format/duration.ts';
-import { plural } from '../../format/units.ts';
 import type { StatusSource } from '../../source.ts';
 import { zoneOf } from '../../zone.ts';
 import { addressAt, areInARow, type Episode, type StateEvent } from '../episode.ts';

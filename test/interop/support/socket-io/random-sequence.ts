@@ -1,6 +1,6 @@
 // A seeded sequence of operations on three servers, and everything that its clients and callers observe.
 
-import { seededRandom } from '../../../../src/swim/index.ts';
+import { seededRandom } from '../../../../src/base/index.ts';
 import type { Client, Deployment } from '../../../support/socket-io/deployment.ts';
 import { type Namespace, namesOf, type Operator, type Socket } from '../../../support/socket-io/packages.ts';
 import { PATIENT_MS, responsesOf } from './scenario.ts';

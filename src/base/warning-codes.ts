@@ -1,4 +1,4 @@
-// The codes of all warnings of the library. They are in `swim` because every layer may import that directory.
+// The codes of all warnings of the library.
 
 /** docs/errors.md has a row for each. */
 export const WARNING_CODES = [

@@ -1,7 +1,7 @@
 // Suggested commands: quoting, and the address of the node.
 
 import { expect, it } from 'vitest';
-import { sentence } from '../conditions/condition.ts';
+import { sentence } from '../status/conditions/condition.ts';
 import { shellWord, splitAdvice, withAddr } from './command-line.ts';
 
 it.each([

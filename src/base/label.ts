@@ -1,6 +1,6 @@
 // Shortens text from users or the network for display.
 
-import { textStart } from '../../swim/index.ts';
+import { textStart } from './excerpt.ts';
 import { printable } from './printable.ts';
 
 /** At most `max` characters of the text, safe to print. */
