@@ -90,7 +90,7 @@ describe.each(['packets', 'a link'])('in %s', (carrier) => {
 			expect(runs).toEqual([...'abc']);
 		}));
 
-	it('valid requests from a pause wait for at most 200 ms in all', () =>
+	it('valid requests of a distant caller start together, after one poll', () =>
 		runCluster({}, async (cluster) => {
 			const { caller, runs } = await startOwner(cluster, carrier);
 			cluster.link('caller', 'owner', { delayMs: 10 });
@@ -103,7 +103,7 @@ describe.each(['packets', 'a link'])('in %s', (carrier) => {
 			const resumedAt = cluster.now;
 			await replies;
 			expect(runs).toEqual(all);
-			expect(cluster.now - resumedAt).toBeLessThan(230);
+			expect(cluster.now - resumedAt).toBeLessThan(60);
 		}));
 });
 

@@ -17,8 +17,10 @@ const END_MS = 100;
  */
 const READING_SHARE = 1 / 2;
 const READING_MS = 1_000;
-/** How long the requests then wait in all for their callers, which may be busy, distant or gone. */
+/** How long the requests then wait for their callers, which may be busy, distant or gone. */
 const POLLING_MS = 200;
+/** After this time, the requests behind a valid one count as valid too, so that distant callers are not slowed down. */
+const CHECKING_MS = 20;
 
 export interface CatchUpParts {
 	readonly scope: Scope;
@@ -37,6 +39,7 @@ export class CatchUp {
 	#isReading = false;
 	/** After that reading: how far each channel had received. */
 	#backlog: Map<Channel, number> | undefined;
+	#checksEndAt: Instant = 0;
 
 	constructor(parts: CatchUpParts) {
 		this.#parts = parts;
@@ -58,7 +61,11 @@ export class CatchUp {
 
 	/** Whether the next request of the channel has to wait, because its caller may have withdrawn it. */
 	holdsRequest(channel: Channel): boolean {
-		return this.#isReading ? !channel.isLocal : this.needsPoll(channel);
+		if (this.#isReading) return !channel.isLocal;
+		if (this.#backlog === undefined) return false;
+		if (this.needsPoll(channel)) return true;
+		if (this.#parts.scope.runtime.clock.now() > this.#checksEndAt) this.#backlog.delete(channel);
+		return false;
 	}
 
 	/**
@@ -109,6 +116,7 @@ export class CatchUp {
 		if (behind.length === 0) return;
 		const backlog = new Map(behind.map((channel) => [channel, channel.incoming.end]));
 		this.#backlog = backlog;
+		this.#checksEndAt = scope.runtime.clock.now() + CHECKING_MS;
 		scope.after(POLLING_MS, () => {
 			if (this.#backlog === backlog) this.#backlog = undefined;
 			resume(0);
