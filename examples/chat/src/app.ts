@@ -1,7 +1,7 @@
 // The HTTP routes: the page, the topics of rooms, and readiness, metrics and the dashboard for operators.
 
 import { createReadStream } from 'node:fs';
-import rateLimit from '@fastify/rate-limit';
+import rateLimit, { type RateLimitOptions } from '@fastify/rate-limit';
 import { type FastifyBaseLogger, type FastifyInstance, fastify, LogController } from 'fastify';
 import type { Mesh } from 'longbow-mesh';
 import { createHandler } from 'longbow-mesh/http';
@@ -11,8 +11,7 @@ import { collectDefaultMetrics, register } from 'prom-client';
 import type { Server } from 'socket.io';
 import type { Cache } from './cache.ts';
 
-type Limit = { max: number; timeWindow: number };
-type Parts = { mesh: Mesh; log: FastifyBaseLogger; io: Server; limit: Limit; topics: Cache };
+type Parts = { mesh: Mesh; log: FastifyBaseLogger; io: Server; limit: RateLimitOptions; topics: Cache };
 type Room = { Params: { room: string }; Body: { topic: string } };
 
 const PAGE = {
@@ -46,15 +45,10 @@ export function createApp({ mesh, log, io, limit, topics }: Parts): FastifyInsta
 			return { topic };
 		});
 	});
+	const read = async (room: string) => ({ isHit: topics.has(room), text: await topics.get(room) });
 	io.on('connection', (socket) =>
-		socket.on('topic', (reply: unknown) => {
-			if (typeof reply !== 'function') return;
-			const { room } = socket.handshake.auth;
-			const isHit = topics.has(room);
-			topics.get(room).then(
-				(text) => reply({ text, isHit }),
-				(error) => log.error(error, 'a topic was not read'),
-			);
+		socket.on('topic', (reply: (answer: unknown) => void) => {
+			if (typeof reply === 'function') read(socket.handshake.auth.room).then(reply, (error) => log.error(error));
 		}),
 	);
 

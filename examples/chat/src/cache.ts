@@ -3,15 +3,8 @@
 import type { Mesh } from 'longbow-mesh';
 
 export type CacheTopics = { evict(key: string): void };
-
-export interface Table {
-	get(key: string): Promise<string>;
-	set(key: string, value: string): Promise<void>;
-}
-
-export interface Cache extends Table {
-	has(key: string): boolean;
-}
+export type Table = { get(key: string): Promise<string>; set(key: string, value: string): Promise<void> };
+export type Cache = Table & { has(key: string): boolean };
 
 export function createCache(
 	mesh: Mesh<CacheTopics>,
