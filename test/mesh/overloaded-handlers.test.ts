@@ -5,6 +5,7 @@ import type { Mesh } from '../../src/mesh/index.ts';
 import { createMetrics } from '../../src/serve/metrics/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
 import type { SimCluster } from '../../src/testing/sim-cluster.ts';
+import { errorOf, KEY, never, PATIENT, withOwners } from '../support/key-owners.ts';
 
 const TIMEOUT_MS = 2_000;
 /** The time in which each of the handlers finishes one call. */
@@ -110,6 +111,28 @@ it('one caller, who withdraws each request just before the handler would find it
 		for (; outcomes.length < 500; await cluster.sleep(CALL_MS / 2))
 			outcomes.push(outcomeOf(caller.request('owner', 'work', 0, { timeoutMs: TIMEOUT_MS })));
 		expect(await countOf(outcomes.slice(200), 'MESH_NO_ANSWER')).toBe(0);
+	}));
+
+it('bursts that fit into the timeout get no refusal after a peak', () =>
+	withOwner(HANDLERS.blocks, async ({ cluster, flow }) => {
+		void (await flow(CALL_MS / 4, 10_000));
+		const outcomes: Promise<string>[] = [];
+		for (let burst = 0; burst < 4; burst++) {
+			await cluster.sleep(1_600);
+			outcomes.push(...(await flow(1, 30)));
+		}
+		expect(await countOf(outcomes, 'reply')).toBe(outcomes.length);
+	}));
+
+it('requestByKey does not report a refusal if a crashed owner may have run the request', () =>
+	withOwners({ handler: never }, async ({ cluster, caller, route: [owner, successor, third] }) => {
+		for (const from of [caller, cluster.node(third)])
+			for (let i = 0; i < 2_100; i++) from.request(successor, 'get', '', PATIENT).catch(() => undefined);
+		await cluster.sleep(1_000);
+		const call = errorOf(caller.requestByKey(KEY, 'get', '', PATIENT));
+		await cluster.sleep(100);
+		cluster.kill(owner);
+		expect(await call).toMatchObject({ code: 'MESH_NO_ANSWER', member: owner });
 	}));
 
 it('requestByKey does not take a refused request to another member', () =>

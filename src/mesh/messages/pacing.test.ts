@@ -47,3 +47,9 @@ it.each([
 ])('keeps starting cheap calls in a process whose turns have %i ms of other work', async (ms, least) => {
 	expect(await callsPerTurn(0, ms)).toBeGreaterThan(least);
 });
+
+it('takes one piece of other work between two calls for no computing', () => {
+	const time = new ComputeTime();
+	for (const ms of [0, 200]) time.add(ms, 1);
+	expect(time.meanMs).toBe(0);
+});
