@@ -3,7 +3,7 @@
 import { ipBytes, quote } from '../../base/index.ts';
 import { recheck } from '../../discovery/index.ts';
 import { type Mesh, MeshError, oneSocketReasonOf } from '../../mesh/index.ts';
-import { conditionsOf, encryptionOf, type SettingFormat } from '../../status/index.ts';
+import { conditionsOf, encryptionOf, type SettingFormat, startedMembers } from '../../status/index.ts';
 import { isLive, type Member } from '../../swim/index.ts';
 import type { ClientTls } from '../flight/index.ts';
 import { longestPing } from './checks/mtu.ts';
@@ -79,7 +79,7 @@ export class Doctor {
 		try {
 			const available = { ...CHECKS, ...this.#parts.checks };
 			const findings = await Promise.all(ids.map(async (id) => (await available[id]?.(context)) ?? AGENTS_ONLY));
-			const conditions = conditionsOf(context.source, peer ? [context.source.self, peer] : context.source.members);
+			const conditions = conditionsOf(context.source, startedMembers(context.source, context.source.members));
 			const checks = ids.map((id, index) =>
 				checkReport(id, withConditions(id, findings[index]!, conditions), this.#parts.formatSetting),
 			);

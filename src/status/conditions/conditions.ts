@@ -30,13 +30,17 @@ function rejected(source: StatusSource): Condition | undefined {
 const REJECTED_MIN = 3;
 const REJECTED_MS = 60_000;
 
-/** A host that keeps trying to join with a mismatch. */
-export function rejectedSender(source: StatusSource): (RejectionCause & { readonly host: string }) | undefined {
+/** A host that keeps trying to join with a mismatch, by default of any kind. */
+export function rejectedSender(
+	source: StatusSource,
+	mismatches?: readonly string[],
+): (RejectionCause & { readonly host: string }) | undefined {
 	const now = source.now();
 	for (const rejection of unresolvedRejections(source)) {
 		const { host, code, count } = rejection;
 		const cause = rejectionCause(rejection);
 		if (!cause?.mismatch || host === '' || count < REJECTED_MIN) continue;
+		if (mismatches && !mismatches.includes(cause.mismatch)) continue;
 		const latest = source.evidence.rejections.recent(now, { host, since: now - REJECTED_MS });
 		if (latest.some((each) => each.code === code)) return { ...cause, host };
 	}

@@ -7,14 +7,17 @@ import { MARKS } from '../live/probe-mark.ts';
 import type { StatusSource } from '../source.ts';
 import type { Condition } from './condition.ts';
 
-/** Another member that has just started has no result yet, which is part of every rollout. */
-export function failsItsCheck({ name, state, tags }: Member, { config }: StatusSource): boolean {
-	const failure = state === 'alive' ? checkFailureOf(tags) : undefined;
-	return failure !== undefined && (failure !== 'pending' || name === config.name);
+export function failsItsCheck({ state, tags }: Member): boolean {
+	return state === 'alive' && checkFailureOf(tags) !== undefined;
+}
+
+/** Without the other members whose check has no result yet, which is part of every rollout. */
+export function startedMembers({ config }: StatusSource, members: readonly Member[]): readonly Member[] {
+	return members.filter(({ name, tags }) => name === config.name || checkFailureOf(tags) !== 'pending');
 }
 
 export function healthCheck(source: StatusSource, members: readonly Member[]): Condition | undefined {
-	const failing = members.filter((member) => failsItsCheck(member, source));
+	const failing = members.filter(failsItsCheck);
 	const own = failing.find(({ name }) => name === source.config.name);
 	const worst = own ?? failing[0];
 	const failure = worst && checkFailureOf(worst.tags);

@@ -2,6 +2,7 @@
 
 import type { Instant } from '../../swim/index.ts';
 import { otherConditions } from '../conditions/conditions.ts';
+import { startedMembers } from '../conditions/members.ts';
 import { eventPage } from '../json/event-object.ts';
 import { ownerCount } from '../json/ring-object.ts';
 import { ServiceSampler } from '../service/service-sampler.ts';
@@ -170,7 +171,7 @@ export class LiveView {
 			detection: liveDetection(source, mesh.counts.alive + mesh.counts.suspect),
 			discovery: liveProviders(source, this.#about.discovery()),
 			...this.#service.sample,
-			otherConditions: otherConditions(source, members),
+			otherConditions: otherConditions(source, startedMembers(source, members)),
 			...(this.#about.playback && { playback: this.#about.playback() }),
 		};
 		let changed = false;
