@@ -27,6 +27,7 @@ const stateWords = $derived(member && stateText(member));
 const stalls = $derived(dashboard.snapshot?.health.overloaded && dashboard.snapshot.health.stalls);
 const conditions = $derived([dashboard.snapshot?.conditions ?? [], dashboard.snapshot?.otherConditions ?? []].flat());
 const condition = $derived(conditions.map(({ code, member }) => `${code} ${member}`).join());
+const seeking = $derived(dashboard.playback?.seeking);
 const moment = $derived(momentOf(dashboard.snapshot?.playback));
 const localKey = $derived(
 	[dashboard.snapshot?.node.startedAt, moment, stalls, condition, dashboard.verdict.kind].join(' '),
@@ -45,6 +46,7 @@ const next = $derived(dashboard.command(`longbow-mesh why ${shellWord(name ?? ''
 
 $effect(() => {
 	if (reloadKey === '' || name === undefined || state === undefined || dashboard.stale) return;
+	if (seeking) return;
 	const { paused } = dashboard;
 	if (paused && untrack(() => document)) return;
 	// Poll while the member is suspect: confirmations and further probes may add evidence.
