@@ -91,17 +91,23 @@ describe.each(['burst', 'pause'] as const)('ten seconds after a %s, with clients
 	it('every call to a room succeeds if reads and edits alternate', async () => {
 		expect(await successAfter({ fault, rooms: 1, editEvery: 2 })).toBe(1);
 	});
+});
 
-	it('most calls fail if a room drops none', async () => {
-		expect(await successAfter({ fault, rooms: 1, editEvery: 2, mutation: ['now() > dropAt', 'false'] })).toBeLessThan(
-			0.5,
-		);
+describe('if a room drops no call', () => {
+	const trial = { rooms: 1, editEvery: 2, mutation: ['now() > dropAt', 'false'] } satisfies Partial<Trial>;
+
+	it('most calls fail ten seconds after a pause', async () => {
+		expect(await successAfter({ ...trial, fault: 'pause' })).toBeLessThan(0.5);
+	});
+
+	it('the refusals of the node end a burst', async () => {
+		expect(await successAfter({ ...trial, fault: 'burst' })).toBe(1);
 	});
 });
 
-it('ten seconds after a pause, most calls fail if they wait for a connection as long as their callers wait', async () => {
+it('the refusals of the node end a pause even if calls wait for a connection as long as their callers wait', async () => {
 	const pool = { ...POOL, connectionTimeoutMillis: 2_000 };
-	expect(await successAfter({ fault: 'pause', rooms: 200, pool })).toBeLessThan(0.5);
+	expect(await successAfter({ fault: 'pause', rooms: 200, pool })).toBe(1);
 });
 
 it.each([

@@ -12,7 +12,7 @@ const WORDS = {
 	port: /the host and the port|wrong address or port/,
 	address: /advertise|wrong address|another address/,
 	key: /(another|other|different|that) keys?|cannot decrypt/,
-	label: /(another|different|wrong|or|keys,) label/,
+	label: /(another|different|wrong|or|keys,) label|label differs/,
 	'no provider': /no discovery|no peers are configured/,
 	selector: /selector .* matches no pod/,
 	Role: /is not allowed to list pods/,
