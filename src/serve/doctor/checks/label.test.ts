@@ -61,3 +61,11 @@ it('does not take a scrape for the return of a mismatch that a join has resolved
 	reject(source, 95_000, 'unknown-type', SCRAPE);
 	expect(check(source)).toMatchObject({ result: 'warn', text: `1 connection rejected from b (${HOST}): ${SCRAPE}` });
 });
+
+it('proposes to compare the keys of the members only if the sender is one', () => {
+	const stranger = testSource();
+	const member = testSource([testMember('a'), testMember('b', { address: { host: HOST, port: 7946 } })]);
+	for (const source of [stranger, member]) reject(source, source.now(), 'cannot-decrypt', 'no key fits');
+	const proposals = [stranger, member].map((source) => JSON.stringify(check(source).try).includes('keys list'));
+	expect(proposals).toEqual([false, true]);
+});
