@@ -2,8 +2,7 @@
 
 import { plural } from '../../base/index.ts';
 import type { LiveSnapshot } from './live.ts';
-import type { Verdict } from './verdict.ts';
-import { dead, member } from './verdict-parts.ts';
+import { dead, member, type Verdict } from './verdict-parts.ts';
 
 /** A position in a recording: `1:20.0`, `2:00:00.4`. */
 export function positionText(positionMs: number): string {
