@@ -1,6 +1,6 @@
 // The URL with which a command names a node inside a service.
 
-import { splitZone } from '../../src/net/index.ts';
+import { splitZone } from '../../src/base/index.ts';
 import { withoutSecrets } from '../../src/redaction/index.ts';
 import type { Kind } from '../config/index.ts';
 

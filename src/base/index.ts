@@ -17,6 +17,7 @@ export { closestMatch } from './closest-match.ts';
 export { shellWord, splitAdvice, withAddr } from './command-line.ts';
 export { durationText, rttText } from './duration.ts';
 export { excerpt, quote, textEnd, textStart } from './excerpt.ts';
+export { splitZone } from './ipv6-zone.ts';
 export { afterJsonToken, DEPTH_MAX, type JsonLimits, jsonSizeProblem, TOO_DEEP } from './json-size.ts';
 export { label } from './label.ts';
 export { isPlainPromise } from './plain-promise.ts';
