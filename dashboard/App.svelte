@@ -46,7 +46,7 @@ $effect(() => {
 	<main id="main" tabindex="-1">
 		<Verdict />
 		{#if !dashboard.snapshot && view !== 'doctor'}
-			<p class="muted loading">{playback?.down ? 'A node that is not running has no view.' : 'Loading…'}</p>
+			<p class="muted loading">{playback?.down ? '' : 'Loading…'}</p>
 		{:else if view === 'overview'}
 			<Overview />
 		{:else if view === 'service'}
@@ -58,7 +58,7 @@ $effect(() => {
 		{:else if view === 'events'}
 			<EventsView />
 		{:else if playback}
-			<p class="muted loading">The doctor needs a running node, and this is a recording.</p>
+			<p class="muted loading">The doctor needs a running node.</p>
 		{:else}
 			<DoctorView />
 		{/if}

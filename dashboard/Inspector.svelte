@@ -26,11 +26,12 @@ const state = $derived(member ? STATE_NAMES[member.Status]! : undefined);
 const stateWords = $derived(member && stateText(member));
 const stalls = $derived(dashboard.snapshot?.health.overloaded && dashboard.snapshot.health.stalls);
 const conditions = $derived([dashboard.snapshot?.conditions ?? [], dashboard.snapshot?.otherConditions ?? []].flat());
-const condition = $derived(conditions.map(({ code, member }) => `${code} ${member}`).join());
+const condition = $derived(conditions.map(({ code, member }) => code + member).join());
 const seeking = $derived(dashboard.playback?.seeking);
-const moment = $derived(momentOf(dashboard.snapshot?.playback));
 const localKey = $derived(
-	[dashboard.snapshot?.node.startedAt, moment, stalls, condition, dashboard.verdict.kind].join(' '),
+	[dashboard.snapshot?.node.startedAt, momentOf(dashboard.playback), stalls, condition, dashboard.verdict.kind].join(
+		' ',
+	),
 );
 // Reload the explanation when the selection, the member's state or the situation of the local node changes.
 const reloadKey = $derived(

@@ -33,8 +33,7 @@ const answer = $derived(!lookup.error && lookup.data && original(lookup.data.key
 const changed = $derived(dashboard.latest?.ring.fingerprint !== fingerprint);
 const noAnswer = $derived.by(() => {
 	if (key === '') return 'Shows the owner of a key and the members that would take it over.';
-	if (dashboard.playback?.seeking) return 'Loading…';
-	if (changed) return 'The ring has changed since the pause. Resume to look up a key.';
+	if (changed && !dashboard.playback?.seeking) return 'The ring has changed since the pause. Resume to look up a key.';
 	return lookup.error ?? (owners.length === 0 ? 'The ring has no owner.' : 'Loading…');
 });
 

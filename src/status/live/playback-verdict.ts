@@ -21,7 +21,7 @@ export function nodeDown({ playback }: LiveSnapshot): Verdict | undefined {
 	return {
 		kind: 'disconnected',
 		line: [member(playback.seenFrom), ' ', ...fate],
-		detail: ['Select another node under “seen from”, or another moment.'],
+		detail: ['Select another node or moment.'],
 	};
 }
 
@@ -30,7 +30,7 @@ export function withEveryone(verdict: Verdict, { playback }: LiveSnapshot): Verd
 	if (!playback?.everyone || verdict.kind === 'disconnected') return verdict;
 	const { differing, seenFrom } = playback;
 	if (differing.length === 0)
-		return { ...verdict, detail: ['All running nodes see the same states. ', ...verdict.detail] };
+		return { ...verdict, detail: ['All running nodes agree. ', ...verdict.detail] };
 	return {
 		kind: verdict.kind === 'well' ? 'views-differ' : verdict.kind,
 		line: [`The nodes disagree about ${plural(differing.length, 'member')}.`],
