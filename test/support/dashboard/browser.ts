@@ -47,8 +47,8 @@ export async function visit(
 	const foreign: string[] = [];
 	page.on('pageerror', (error) => problems.push(error.stack ?? error.message));
 	page.on('console', (message) => {
-		// Ignore the network errors that the browser logs when the agent is down.
-		if (message.type() === 'error' && !/ERR_|Failed to load resource/.test(message.text()))
+		// Ignore the network errors that the browser logs when a server is down, or is closing a WebSocket.
+		if (message.type() === 'error' && !/ERR_|Failed to load resource|already in CLOSING/.test(message.text()))
 			problems.push(message.text());
 	});
 	page.on('request', (request) => {
