@@ -101,9 +101,7 @@ describe.runIf(hasChromium)('the page of a playback', () => {
 		await goTo(80);
 		await shows('.verdict').toMatch(/^The nodes disagree about 11 members\. Seen from n0: /);
 		await goTo(135);
-		await shows('.verdict').toMatch(
-			/^1 of 11 is dead\. The other 10 agree\. All running nodes agree\. n0 died/,
-		);
+		await shows('.verdict').toMatch(/^1 of 11 is dead\. The other 10 agree\. All running nodes agree\. n0 died/);
 		await page.getByLabel('seen from').selectOption('n0');
 		await shows('h1').toBe('n0 crashed at 2:00.0.');
 	});

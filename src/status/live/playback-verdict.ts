@@ -29,8 +29,7 @@ export function nodeDown({ playback }: LiveSnapshot): Verdict | undefined {
 export function withEveryone(verdict: Verdict, { playback }: LiveSnapshot): Verdict {
 	if (!playback?.everyone || verdict.kind === 'disconnected') return verdict;
 	const { differing, seenFrom } = playback;
-	if (differing.length === 0)
-		return { ...verdict, detail: ['All running nodes agree. ', ...verdict.detail] };
+	if (differing.length === 0) return { ...verdict, detail: ['All running nodes agree. ', ...verdict.detail] };
 	return {
 		kind: verdict.kind === 'well' ? 'views-differ' : verdict.kind,
 		line: [`The nodes disagree about ${plural(differing.length, 'member')}.`],
