@@ -17,7 +17,7 @@
 // It keeps acknowledged writes through scaling, rollouts and quick restarts; bench/RESULTS.md#moving-data measures it.
 // It is not a database: it has no deletes or persistence, and a shard must stay below 8 MiB. Both sides of a partition
 // can accept writes, of which only one for each key survives. New members that become ready without the cluster are
-// such a side: see docs/guarantees.md#conditions-for-a-scale-up.
+// such a side: see docs/internals/guarantees.md#conditions-for-a-scale-up.
 
 import { createServer, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';

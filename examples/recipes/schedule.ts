@@ -1,4 +1,4 @@
-// The schedules of docs/extras/jobs.md: a fixed period, cron expressions in a time zone, and a single date.
+// The schedules of docs/services/jobs.md: a fixed period, cron expressions in a time zone, and a single date.
 
 import { Cron } from 'croner';
 import type { Mesh } from 'longbow-mesh';

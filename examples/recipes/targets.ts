@@ -1,4 +1,4 @@
-// How docs/extras/jobs.md divides many long-running targets, such as connections, among the processes.
+// How docs/services/jobs.md divides many long-running targets, such as connections, among the processes.
 
 import type { Mesh } from 'longbow-mesh';
 

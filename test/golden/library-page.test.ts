@@ -58,10 +58,10 @@ it('docs/errors.md lists every warning code', () => {
 	expect(listed(read('docs/errors.md'), 'Warnings')).toEqual([...WARNING_CODES].sort());
 });
 
-it('docs/guarantees.md names exactly the invariants that test/api checks', () => {
+it('docs/internals/guarantees.md names exactly the invariants that test/api checks', () => {
 	const checked = namesIn(readAll('test/api', /\.ts$/), /\.(?:check|eventually)\(\s*'([a-z-]+)'/g);
 	expect(checked.length).toBeGreaterThan(10);
-	const tables = read('docs/guarantees.md').match(/^\| invariant \| guarantee \|\n(?:\|.*\n)+/gm) ?? [];
+	const tables = read('docs/internals/guarantees.md').match(/^\| invariant \| guarantee \|\n(?:\|.*\n)+/gm) ?? [];
 	const named = Array.from(tables.join('').matchAll(/^\| `([^`]+)` \|/gm), ([, name]) => name);
 	expect(named.sort()).toEqual(checked);
 });

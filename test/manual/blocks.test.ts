@@ -57,7 +57,7 @@ describe('excerpts', () => {
 			'docs/start-agent.md',
 			'docs/guide/getting-started.md',
 			'docs/guide/routing.md',
-			'docs/extras/jobs.md',
+			'docs/services/jobs.md',
 		];
 		const others = blocks.filter((block) => !runFromPage.includes(block.page) && !excerpts.includes(block));
 		expect(others.filter(({ code }) => /SIGTERM|SIGINT|\.leave\(|runService\(/.test(code))).toEqual([]);

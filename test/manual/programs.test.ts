@@ -11,10 +11,10 @@ describe('the first program prints what its page says', () => {
 	it.each([
 		'docs/guide/routing.md',
 		'docs/guide/groups.md',
-		'docs/extras/messages.md',
-		'docs/extras/jobs.md',
-		'docs/extras/quorum.md',
-		'docs/extras/registries.md',
+		'docs/services/messages.md',
+		'docs/services/jobs.md',
+		'docs/services/quorum.md',
+		'docs/services/registries.md',
 		'docs/guide/events.md',
 		'docs/guide/testing.md',
 	])('%s', async (page) => {

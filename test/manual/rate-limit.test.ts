@@ -1,4 +1,4 @@
-// The first program of docs/extras/rate-limits.md, run as the page says.
+// The first program of docs/services/rate-limits.md, run as the page says.
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';

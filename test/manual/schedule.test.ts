@@ -1,4 +1,4 @@
-// The schedules of docs/extras/jobs.md with croner, in simulated time: changes to and from summer time, and months.
+// The schedules of docs/services/jobs.md with croner, in simulated time: changes to and from summer time, and months.
 
 import { pathToFileURL } from 'node:url';
 import { describe, expect, it } from 'vitest';

@@ -1,4 +1,4 @@
-// The recipe of docs/extras/jobs.md for many targets, in simulated time.
+// The recipe of docs/services/jobs.md for many targets, in simulated time.
 
 import { once } from 'node:events';
 import { pathToFileURL } from 'node:url';

@@ -90,7 +90,7 @@ it.each(COMPILERS)(
 );
 
 it.each(COMPILERS)("another file can export a group of the manual's typed mesh in TypeScript %s", (_, compiler) => {
-	const manual = readFileSync(join(import.meta.dirname, '../../docs/extras/messages.md'), 'utf8');
+	const manual = readFileSync(join(import.meta.dirname, '../../docs/services/messages.md'), 'utf8');
 	const [topics] = /^(export )?interface Topics \{.*?^\}/ms.exec(manual)!;
 	const files = {
 		'mesh.mts': `import { createMesh } from 'longbow-mesh';\n${topics}\nexport const mesh = await createMesh<Topics>();`,

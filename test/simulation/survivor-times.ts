@@ -1,4 +1,4 @@
-// Measures how long the survivors of a loss of hosts need, with the bounds of docs/guarantees.md.
+// Measures how long the survivors of a loss of hosts need, with the bounds of docs/internals/guarantees.md.
 
 import { Cluster, type SimHost } from '../../src/sim/index.ts';
 

@@ -26,7 +26,7 @@ interface Pm2Options {
 }
 
 export async function startPm2(program: string, { variables }: Pm2Options = {}): Promise<Pm2> {
-	const flags = /^pm2 start service\.js (.*)$/m.exec(read('docs/frameworks.md'))![1]!.split(' ');
+	const flags = /^pm2 start service\.js (.*)$/m.exec(read('docs/services/frameworks.md'))![1]!.split(' ');
 	const home = mkdtempSync(join(tmpdir(), 'longbow-pm2-'));
 	const ports = { PORT: `${await freePort()}`, GOSSIP_PORT: `${await freePorts(2 * WORKERS)}` };
 	const env = { PATH: process.env.PATH, ...OFFLINE, PM2_HOME: home, ...ports, ...variables };
