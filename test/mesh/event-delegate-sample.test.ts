@@ -1,19 +1,15 @@
 // Runs the sample of an EventDelegate from docs/guide/events.md, and checks what the page says about it.
 
-import { readFileSync } from 'node:fs';
 import { expect, it, vi } from 'vitest';
 import type { Mesh, MeshOptions } from '../../src/mesh/index.ts';
 import { createHashRing, type HashRing, weightOf } from '../../src/ring/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
-
-const page = readFileSync(new URL('../../docs/guide/events.md', import.meta.url), 'utf8');
-const sample = /^## EventDelegate$.*?^import .*?$(.*?)^```$/ms.exec(page)![1];
+import { runSample } from '../support/samples.ts';
 
 function startSample(cluster: TestCluster, log = vi.fn()): Promise<{ mesh: Mesh; ring: HashRing }> {
 	const createMesh = ({ events }: MeshOptions) => cluster.start({ name: 'a', streams: false, events });
 	const scope = { createMesh, createHashRing, weightOf, console: { log } };
-	const run = new Function(...Object.keys(scope), `return (async () => {${sample}; return { mesh, ring } })()`);
-	return run(...Object.values(scope));
+	return runSample('docs/guide/events.md', 'notifyJoin', scope, '{ mesh, ring }');
 }
 
 it('its ring equals mesh.ring while members drain, leave, die and are displaced', () =>
