@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { sampleOf } from '../support/samples.ts';
 import { hasPackages } from '../support/test-packages.ts';
 import { type InstalledPackage, installPackage, repository } from './installed.ts';
 
@@ -43,8 +44,8 @@ beforeAll(() => {
 afterAll(() => installed?.[Symbol.dispose]());
 
 it('passes the sample in docs/guide/testing.md', () => {
-	const [, sample] = /```js\n(.*?)```/s.exec(readFileSync(join(repository, 'docs/guide/testing.md'), 'utf8'))!;
-	expect(installed.run('sample.mjs', sample!)).toMatch(/ pass 1\b/);
+	const sample = sampleOf('docs/guide/testing.md', 'node:test');
+	expect(installed.run('sample.mjs', sample)).toMatch(/ pass 1\b/);
 });
 
 it('gives the same trace for the same seed in node:test with fake timers', () => {
