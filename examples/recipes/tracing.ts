@@ -1,4 +1,6 @@
 // Prints the trace of a request whose handler publishes a message.
+// It needs @opentelemetry/api and @opentelemetry/sdk-trace-node. Install them in an empty project, because the latter
+// belongs to version 2 of the SDK, and conflicts with version 3.
 
 import * as api from '@opentelemetry/api';
 import { ConsoleSpanExporter, NodeTracerProvider, SimpleSpanProcessor } from '@opentelemetry/sdk-trace-node';

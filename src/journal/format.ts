@@ -1,4 +1,4 @@
-// Journal format 3: the record types, their encoding as JSON Lines, and how a journal is recognised. See docs/journal.md.
+// Journal format 3: the record types, their encoding, and how a journal is recognised. See docs/internals/formats.md.
 
 import type { Config, Instant, Member, MeshEvent, ProbeAnswer, RejectedSource, ViewDigest } from '../swim/index.ts';
 

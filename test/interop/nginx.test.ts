@@ -22,7 +22,7 @@ afterEach(async () => {
 
 /** Starts nginx as a proxy for `origin`, with the configuration from the manual. Resolves to the proxy's origin. */
 async function startNginx(origin: string): Promise<string> {
-	const manual = readFileSync(join(import.meta.dirname, '../../docs/monitoring.md'), 'utf8');
+	const manual = readFileSync(join(import.meta.dirname, '../../docs/observability.md'), 'utf8');
 	const [, location = ''] = /^```nginx\n(.*?)^```$/ms.exec(manual) ?? [];
 	expect(location).toContain('http://127.0.0.1:9090/');
 	const directory = mkdtempSync(join(tmpdir(), 'longbow-nginx-'));

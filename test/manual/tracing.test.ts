@@ -1,4 +1,4 @@
-// Traces with the real SDK of OpenTelemetry: the program of docs/observability.md, and a shop in three processes.
+// Traces with the real SDK of OpenTelemetry: the recipe of docs/observability.md, and a shop in three processes.
 
 import { describe, expect, it } from 'vitest';
 import { buildRecipe } from '../support/recipes.ts';
