@@ -33,7 +33,9 @@ it.each([
 	['ENOBUFS', 'sends fail with ENOBUFS'],
 ])('logs %s once a minute while it lasts, with the page on large clusters', (code, text) => {
 	expect(logged(code, (second) => second < 150)).toEqual(
-		[3, 63, 123].map((at) => expect.stringMatching(new RegExp(`^${at} warn .*${text}.*docs/large-clusters.md$`))),
+		[3, 63, 123].map((at) =>
+			expect.stringMatching(new RegExp(`^${at} warn .*${text}.*docs/tuning.md#large-clusters$`)),
+		),
 	);
 });
 

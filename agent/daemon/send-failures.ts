@@ -14,7 +14,7 @@ const CAUSES = [
 	{ code: 'ENOBUFS', text: 'sends fail with ENOBUFS' },
 ] as const;
 
-const ADVICE = 'Check the socket buffers, neighbour table and routes of this host: docs/large-clusters.md';
+const ADVICE = 'Check the socket buffers, neighbour table and routes of this host: docs/tuning.md#large-clusters';
 
 /** Logs at most one line a minute. The returned function stops it. */
 export function followSendFailures(transport: Partial<Transport>, bindHost: string, log: Log): () => void {

@@ -35,6 +35,6 @@ describeInNamespaces('sending packets', () => {
 		await ip('route add blackhole 10.77.0.100');
 		const agent = await Agent.start(host, { name: 'a', seeds: ['10.77.0.100:7946'] });
 		const reason = await until('the agent logs it', () => agent.unsent[0], 20_000);
-		expect(reason).toMatch(/sends fail with EINVAL.*docs\/large-clusters\.md/);
+		expect(reason).toMatch(/sends fail with EINVAL.*docs\/tuning\.md#large-clusters/);
 	});
 });
