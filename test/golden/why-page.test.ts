@@ -2,13 +2,13 @@
 
 import { expect, it } from 'vitest';
 import { LIKELY_CODES, SELF_CODES } from '../../src/status/index.ts';
-import { read } from '../support/manual.ts';
+import { read, rowsUnder } from '../support/manual.ts';
 
-const rows = [...read('docs/why.md').matchAll(/^\| `([a-z-]+)` \| .* \| (.*) \|$/gm)];
+const rows = rowsUnder(read('docs/reference.md'), 'Conclusions of why');
 const codes = [...LIKELY_CODES, ...SELF_CODES];
 
 it('the manual lists exactly the codes of why', () => {
-	expect(['unknown', ...rows.map(([, code]) => code)].sort()).toEqual([...codes].sort());
+	expect(rows.map(([code]) => code).sort()).toEqual([...codes].sort());
 });
 
 it('has a test for every code', () => {

@@ -124,4 +124,4 @@ describe('why, about a name at two addresses', () => {
 	});
 });
 
-it('the tests above produce the examples in docs/why.md', () => expectExamples('Names and addresses'));
+it('the tests above produce the sample texts', () => expectExamples('Names and addresses'));

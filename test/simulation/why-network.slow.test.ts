@@ -193,4 +193,4 @@ describe('why, with network faults', () => {
 	});
 });
 
-it('the tests above produce the examples in docs/why.md', () => expectExamples('Network'));
+it('the tests above produce the sample texts', () => expectExamples('Network'));

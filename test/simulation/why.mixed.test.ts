@@ -396,4 +396,4 @@ function wireOf({
 	};
 }
 
-it('the tests above produce the examples in docs/why.md', () => expectExamples('Processes and configuration'));
+it('the tests above produce the sample texts', () => expectExamples('Processes and configuration'));
