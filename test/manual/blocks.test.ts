@@ -1,12 +1,12 @@
-// Every code block of the manual compiles in strict mode, or is an excerpt of a file that compiles and that a test runs.
+// Every code block of the manual compiles in strict mode and is run by a test, itself or as an excerpt of a file.
 
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { repository } from '../package/installed.ts';
-import { read, readAll, userPages } from '../support/manual.ts';
+import { manualPages, read, readAll } from '../support/manual.ts';
 import { hasPackages } from '../support/test-packages.ts';
-import { blocksIn, missingPart } from './blocks.ts';
+import { type Block, blocksIn, missingPart, printingPrograms } from './blocks.ts';
 import { compile } from './compile.ts';
 
 function filesIn(directory: string, extension: string): string[] {
@@ -15,9 +15,13 @@ function filesIn(directory: string, extension: string): string[] {
 	return names.filter((name) => name.endsWith(extension)).map((name) => `${directory}/${name}`);
 }
 
-const blocks = ['README.md', ...userPages()].flatMap((page) => blocksIn(page, read(page)));
+const blocks = ['README.md', ...manualPages()].flatMap((page) => blocksIn(page, read(page)));
 const excerpts = blocks.filter(({ excerptOf }) => excerptOf !== undefined);
 const recipes = [...new Set([...filesIn('examples/recipes', '.ts'), ...excerpts.map(({ excerptOf }) => excerptOf!)])];
+const tests = readdirSync(join(repository, 'test'), { withFileTypes: true })
+	.filter((entry) => entry.isDirectory() && entry.name !== 'tools')
+	.map(({ name }) => readAll(`test/${name}`, /\.ts$/))
+	.join('\n');
 const fenced = (language: string, ...lines: string[]): string => ['```'.concat(language), ...lines, '```\n'].join('\n');
 
 describe.runIf(hasPackages('compiling the manual', 'fastify', 'socket.io'))('the compiler', () => {
@@ -42,6 +46,16 @@ describe.runIf(hasPackages('compiling the manual', 'fastify', 'socket.io'))('the
 	});
 });
 
+it('a test runs each block that is no excerpt', () => {
+	const samples = [...tests.matchAll(/\b(?:runSample|sampleOf)(?:<.+?>)?\(\s*'([^']+)',\s*(['"])(.+?)\2/gs)];
+	const isRun = ({ page, code }: Block): boolean =>
+		page === 'docs/guide/getting-started.md' || // by tutorial.test.ts
+		printingPrograms(read(page)).some((program) => program.code === code) ||
+		samples.some(([, path, , text]) => path === page && code.includes(text!));
+	const notRun = blocks.filter((block) => !excerpts.includes(block) && !isRun(block));
+	expect(notRun.map(({ page, line }) => `${page}:${line}`)).toEqual([]);
+});
+
 describe('excerpts', () => {
 	it('equal their files', () => {
 		const differences = excerpts.flatMap(({ page, line, code, excerptOf }) => {
@@ -51,23 +65,7 @@ describe('excerpts', () => {
 		expect(differences).toEqual([]);
 	});
 
-	it('include every block that shuts a service down, apart from the programs that tests run from their page', () => {
-		const runFromPage = [
-			'README.md',
-			'docs/start-agent.md',
-			'docs/guide/getting-started.md',
-			'docs/guide/routing.md',
-			'docs/services/jobs.md',
-		];
-		const others = blocks.filter((block) => !runFromPage.includes(block.page) && !excerpts.includes(block));
-		expect(others.filter(({ code }) => /SIGTERM|SIGINT|\.leave\(|runService\(/.test(code))).toEqual([]);
-	});
-
 	it('come from files that a test runs', () => {
-		const tests = readdirSync(join(repository, 'test'), { withFileTypes: true })
-			.filter((entry) => entry.isDirectory() && entry.name !== 'tools')
-			.map(({ name }) => readAll(`test/${name}`, /\.ts$/))
-			.join('\n');
 		// test/package/examples.test.ts runs the examples outside this directory.
 		// A test names a recipe's file, or the directory of a whole application.
 		const names = recipes.flatMap((path) => /^examples\/recipes\/[^/]+/.exec(path) ?? []);

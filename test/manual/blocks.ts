@@ -13,6 +13,7 @@ export interface Block {
 }
 
 const BLOCK = /^((?:[ \t]*<!--.*-->\n)*)([ \t]*)```(m?js|cjs|javascript|ts|typescript)\b.*\n([\s\S]*?)^\2```$/gm;
+const PRINTING_PROGRAM = /^```js\n((?:(?!```).*\n)+)```\n\nIt prints:\n\n```text\n([^`]+)```$/gm;
 const GAP = /^\/\/ …$/m;
 
 export function blocksIn(page: string, text: string): Block[] {
@@ -24,6 +25,11 @@ export function blocksIn(page: string, text: string): Block[] {
 		excerptOf: /<!-- excerpt: (\S+) -->/.exec(comments)?.[1],
 		declarations: comments.match(/(?<=<!-- )declare .*(?= -->)/g) ?? [],
 	}));
+}
+
+/** The blocks that are followed by "It prints:", with that output. */
+export function printingPrograms(text: string): { code: string; output: string }[] {
+	return Array.from(text.matchAll(PRINTING_PROGRAM), ([, code = '', output = '']) => ({ code, output }));
 }
 
 /**
