@@ -5,11 +5,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { Application, Converter, IndexEvent, KindRouter, PageEvent } from 'typedoc';
+import { Application, Converter, DefaultTheme, IndexEvent, KindRouter, PageEvent } from 'typedoc';
 import { exitOnHelp } from './help.mjs';
 import { describeEntryPoints, entryFiles, FOR_SERVICES, LOW_LEVEL, WITHIN_MODULES } from './site/entry-points.mjs';
 import { extendMarkdown } from './site/markdown.mjs';
-import { copyPages, pagesOfManual } from './site/pages.mjs';
+import { copyPages, pagesOfManual, UNLISTED } from './site/pages.mjs';
 
 exitOnHelp(import.meta.url);
 const { values } = parseArgs({
@@ -29,6 +29,12 @@ class Router extends KindRouter {
 	}
 }
 
+class Theme extends DefaultTheme {
+	buildNavigation(project) {
+		return super.buildNavigation(project).filter(({ text }) => text !== UNLISTED);
+	}
+}
+
 /** Lets screen readers find the content, and keyboards scroll wide code and tables. typedoc has no option for either. */
 function makeAccessible(page) {
 	page.contents = page.contents
@@ -44,6 +50,11 @@ function subjectsOf(markdown) {
 	return [...headings, ...bold.flatMap((text) => text.match(/`\w+`/g) ?? [])].join(' ');
 }
 
+function omitUnlisted(event) {
+	for (let index = event.searchResults.length - 1; index >= 0; index--)
+		if (event.searchResults[index].frontmatter?.group === UNLISTED) event.removeResult(index);
+}
+
 /** Lets the search rank the page about a subject above the types and fields that only have a similar name. */
 function indexSubjects({ searchResults, searchFields, searchFieldWeights }) {
 	searchFieldWeights.subjects = 200;
@@ -57,13 +68,16 @@ async function build(directory) {
 	const app = await Application.bootstrap({
 		...copyPages(pages, directory, values.source),
 		entryPoints: entryFiles,
-		// The API stands before the last part, the internals.
+		// The API stands before the last part, the unlisted pages.
 		groupOrder: [...parts.slice(0, -1), FOR_SERVICES, LOW_LEVEL, parts.at(-1), ...WITHIN_MODULES],
 		router: 'paths',
+		theme: 'manual',
 		markdownItLoader: extendMarkdown,
 	});
 	app.renderer.defineRouter('paths', Router);
+	app.renderer.defineTheme('manual', Theme);
 	app.renderer.on(PageEvent.END, makeAccessible);
+	app.renderer.on(IndexEvent.PREPARE_INDEX, omitUnlisted);
 	app.renderer.on(IndexEvent.PREPARE_INDEX, indexSubjects);
 	app.converter.on(Converter.EVENT_RESOLVE_BEGIN, ({ project }) => describeEntryPoints(project));
 

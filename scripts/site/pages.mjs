@@ -2,17 +2,20 @@
 
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
+import { globSync } from 'tinyglobby';
 import { stringify } from 'yaml';
 import { plainPath, replaceLinks } from '../manual-links.mjs';
 import { withSlashes } from '../paths.mjs';
 
 const HOME = 'README.md';
 const INDEX = 'docs/README.md';
+/** The group of the pages that the index does not list. Links lead to them, but not the navigation or the search. */
+export const UNLISTED = 'Further pages';
 
 /** @typedef {{ path: string, title: string, group: string }} Page */
 
 /**
- * The index, and the first link of each of its list items.
+ * The index, the first link of each of its list items, and then the unlisted pages.
  * @returns {Page[]}
  */
 export function pagesOfManual() {
@@ -23,7 +26,11 @@ export function pagesOfManual() {
 		for (const [, title, target] of part.matchAll(/^- \[(.+?)\]\((.+?)\)/gm))
 			pages.push({ path: posix.join('docs', target), title, group });
 	}
-	return pages;
+	const unlisted = globSync(['docs/**/*.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md'])
+		.filter((path) => !pages.some((page) => page.path === path))
+		.sort()
+		.map((path) => ({ path, title: /^# (.*)/.exec(readFileSync(path, 'utf8'))[1], group: UNLISTED }));
+	return [...pages, ...unlisted];
 }
 
 /**

@@ -1,11 +1,14 @@
 // Checks the links between documents, and references to documents in source files.
 
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { dirname, join, relative, sep } from 'node:path';
+import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { expect, it } from 'vitest';
-import { pagesOfManual } from '../../scripts/site/pages.mjs';
+import { describe, expect, it } from 'vitest';
+import { replaceLinks } from '../../scripts/manual-links.mjs';
+import { pagesOfManual, UNLISTED } from '../../scripts/site/pages.mjs';
 import { anchorsOf } from '../support/anchors.ts';
+import { read } from '../support/manual.ts';
+import { PRINTED_LINKS } from '../support/printed-links.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const GENERATED = new Set(['node_modules', 'dist', '.git', '.cache', 'THIRD-PARTY.md', 'package-lock.json']);
@@ -69,9 +72,30 @@ it('every page that a source file names exists', () => {
 	expect(named.flatMap(([path, name]) => problem(path, name, root))).toEqual([]);
 });
 
-it('docs/README.md lists every page of the manual once', () => {
-	const inDocs = (path: string): boolean => path.startsWith('docs/');
-	const listed = pagesOfManual().map(({ path }) => path);
-	const existing = pages.map(([path]) => relative(root, path).replaceAll(sep, '/'));
-	expect(listed.filter(inDocs).sort()).toEqual(existing.filter(inDocs).sort());
+describe('the two parts of the manual', () => {
+	const pathsOf = (isListed: boolean): string[] =>
+		pagesOfManual().flatMap(({ path, group }) =>
+			(group !== UNLISTED) === isListed && path.startsWith('docs/') ? path : [],
+		);
+
+	function targetsOf(page: string): string[] {
+		const targets: string[] = [];
+		replaceLinks(page, read(page), ({ path }) => void targets.push(path));
+		return targets;
+	}
+
+	it('the index lists each page for users once, and ARCHITECTURE.md the others', () => {
+		expect(pathsOf(true)).toEqual([...new Set(pathsOf(true))]);
+		const isPointer = (path: string): boolean => path in PRINTED_LINKS && targetsOf(path).length === 1;
+		const forContributors = targetsOf('ARCHITECTURE.md');
+		expect(pathsOf(false).filter((path) => !forContributors.includes(path) && !isPointer(path))).toEqual([]);
+	});
+
+	it('a page for users links to no unlisted page, except for stability.md', () => {
+		const unlisted = pathsOf(false);
+		const links = pathsOf(true)
+			.filter((page) => page !== 'docs/stability.md')
+			.flatMap((page) => targetsOf(page).flatMap((target) => (unlisted.includes(target) ? `${page}: ${target}` : [])));
+		expect(links).toEqual([]);
+	});
 });

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { pagesOfManual } from '../../scripts/site/pages.mjs';
+import { pagesOfManual, UNLISTED } from '../../scripts/site/pages.mjs';
 import { repository } from '../package/installed.ts';
 import {
 	axeViolations,
@@ -128,9 +128,18 @@ describe.runIf(hasChromium)('in a browser', () => {
 		await expect.poll(() => search('createCounters'), patience).toContain('longbow-mesh/rate-limit.createCounters');
 		const best = async (text: string) => (await search(text))[0];
 		await expect.poll(() => best('presence'), patience).toBe('Presence and registries');
-		await expect.poll(() => best('lock'), patience).toBe('Quorums and locks');
+		await expect.poll(() => best('quorum'), patience).toBe('Jobs and cron schedules');
 		await expect.poll(() => best('split brain'), patience).toBe('Troubleshooting');
 		await expect.poll(() => best('ackTimeout'), patience).toBe('Tuning');
+		expect(await search('soak')).not.toContain('Maintaining the project');
 		await context.close();
 	}, 180_000);
+
+	it('has only the pages for users in its navigation', async () => {
+		const { page, context } = await visit(browser, urlOf('docs/README.md').href);
+		const parts = page.locator('#tsd-nav-container > li > details > summary');
+		await expect.poll(() => parts.allInnerTexts()).toEqual(expect.arrayContaining(['Guide', 'Services', 'Operating']));
+		expect(await parts.allInnerTexts()).not.toContain(UNLISTED);
+		await context.close();
+	}, 120_000);
 });
