@@ -6,7 +6,7 @@ import type { Instant } from '../swim/index.ts';
 export interface Isolation {
 	/** Since when the node has been alone or rejected. */
 	readonly since: Instant;
-	/** The likely cause. Later versions can add values. */
+	/** The likely cause: after 3 s if a peer responds and is incompatible, else after 45 s. Later versions can add values. */
 	readonly cause: 'label' | 'key' | 'version' | 'allow-list' | 'address-family' | 'discovery' | 'refused' | 'no-answer';
 	/** What was observed, as a clause. */
 	readonly problem: string;

@@ -39,7 +39,11 @@ export interface JobStatus {
 	readonly standIn?: JobStandIn;
 	/** `stopping`: aborted, and has not returned. `standby`: another member runs it. */
 	readonly state: 'running' | 'stopping' | 'finished' | 'failed' | 'standby' | 'waiting';
-	/** Why the job is waiting. In other states `null`, unless a run takes too long: `overrun` or `stuck`. */
+	/**
+	 * Why the job is waiting. In other states `null`, unless the next due time waits for this run (`overrun`), or the run
+	 * was aborted over 25 s ago (`stuck`). With `group-too-small`, `no-owner` or `not-registered`, the node warns after
+	 * 5 s, and with another obstacle after 25 s.
+	 */
 	readonly reason:
 		| 'not-ready'
 		| 'hand-over'

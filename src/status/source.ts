@@ -16,20 +16,25 @@ import type { EvidenceView } from './why/evidence.ts';
 
 /** The status of a node, read-only and always current. */
 export interface StatusSource {
+	/** This node. */
 	readonly self: Member;
 	/** All known members sorted by name, including this node and recently dead or left ones. */
 	readonly members: readonly Member[];
 	/** A member by name, including recently dead or left ones; undefined if unknown. */
 	member(name: string): Member | undefined;
+	/** The protocol settings in force, including the defaults. */
 	readonly config: Config;
+	/** Totals since the start: probes, round trips, traffic, suspicions, state changes and rejected input. */
 	readonly counters: Readonly<Counters>;
 	/** Lifeguard's local health score, 0 is best. */
 	readonly health: number;
+	/** A hash of this node's view, which members compare with their own. */
 	readonly digest: ViewDigest;
 	/** Which members agree with the view of this node. */
 	readonly views: ViewsSummary;
 	/** The last known view of a member; undefined if none was received. */
 	heardView(name: string): LastReceivedView | undefined;
+	/** The hash ring, as in `mesh.ring`. */
 	readonly ring: RingView;
 	/** Set while this node is alone or rejected because it cannot join its peers. */
 	readonly isolation?: Isolation | undefined;

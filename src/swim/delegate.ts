@@ -4,10 +4,7 @@
 import type { Address } from '../base/index.ts';
 import type { Member } from './member.ts';
 
-/**
- * The node's interface for a delegate. With `createMesh` it can be used at any time; with a bare `Memberlist`, only
- * during a delegate callback.
- */
+/** The node's interface for a delegate. */
 export interface DelegateHost {
 	readonly self: Member;
 	/** A member by name; undefined when it is not known. */
@@ -32,6 +29,7 @@ export interface DelegateHost {
 
 /**
  * All methods are optional. They must not throw, whatever bytes they are given: invalid messages are to be ignored.
+ * The node calls them synchronously, so a slow one can get the node declared dead.
  */
 export interface Delegate {
 	/** Called once at startup. The delegate may retain `host`. */

@@ -3,11 +3,13 @@
 import { expect, it } from 'vitest';
 import { WARNING_CODES } from '../../src/base/warning-codes.ts';
 import { OPTION_NAMES } from '../../src/mesh/arguments/options.ts';
+import { JOB_REASONS } from '../../src/status/job-status.ts';
 import { DEFAULTS } from '../../src/swim/index.ts';
-import { namesIn, read, readAll, rowsUnder } from '../support/manual.ts';
+import { sectionAt } from '../support/anchors.ts';
+import { documentedOptions, namesIn, read, readAll, rowsUnder } from '../support/manual.ts';
 
 const source = readAll('src', /(?<!\.test)\.ts$/);
-const options = rowsUnder(read('docs/options.md'), 'Options of createMesh');
+const options = documentedOptions();
 const CODE = /'(MESH_[A-Z_]+)'/g;
 
 const listed = (text: string, heading: string): string[] =>
@@ -18,8 +20,8 @@ const listed = (text: string, heading: string): string[] =>
 /** The source text from `start` to the next `end`. */
 const declaration = (start: string, end: string): string => source.split(start)[1]!.split(end)[0]!;
 
-it('docs/options.md lists every option of createMesh, in order', () => {
-	expect(options.map(([name]) => name)).toEqual(OPTION_NAMES);
+it('docs/options.md lists every option of createMesh once', () => {
+	expect(options.map(([name]) => name).sort()).toEqual([...OPTION_NAMES].sort());
 });
 
 it('docs/options.md lists the actual protocol defaults', () => {
@@ -33,19 +35,32 @@ it('docs/options.md lists the actual protocol defaults', () => {
 
 it.each([
 	['Events', 'docs/guide/events.md', 'MeshListeners'],
-	['Fields of a member', 'docs/status.md', 'Member'],
+	['Members', 'docs/guide/events.md', 'Member'],
 ])('the table %s in %s lists every field of %s', (heading, page, type) => {
 	const fields = namesIn(declaration(`export interface ${type} {`, '\n}'), /^\t(?:readonly )?(\w+)\??:/gm);
 	expect(fields.length).toBeGreaterThan(5);
 	expect(listed(read(page), heading)).toEqual(fields);
 });
 
-it('docs/status.md names every public field of mesh.status', () => {
+it('docs/mesh.md names every public field of mesh.status', () => {
 	const declared = declaration('export interface StatusSource {', '\n}').replace(/^.*@internal.*\n.*$/gm, '');
 	const fields = namesIn(declared, /^\t(?:readonly )?(\w+)[?:(]/gm);
 	expect(fields.length).toBeGreaterThan(20);
-	const named = namesIn(read('docs/status.md'), /(?:^\| `|status\.)(\w+)/gm);
+	const named = namesIn(sectionAt(read('docs/mesh.md'), '#status'), /`(\w+)[`(]/g);
 	expect(fields.filter((field) => !named.includes(field))).toEqual([]);
+});
+
+it.each(['StatusSource', 'JobStatus', 'ScheduleStatus', 'RunStatus', 'MessagesStatus', 'TopicCounts', 'Isolation'])(
+	'each field of %s has a doc comment',
+	(type) => {
+		const declared = declaration(`export interface ${type} `, '\n}');
+		expect(namesIn(declared, /(?<!\*\/)\n\t(?:readonly )?(\w+)[?:(]/g)).toEqual([]);
+	},
+);
+
+it('docs/mesh.md explains every reason why a job waits', () => {
+	const named = rowsUnder(read('docs/mesh.md'), 'Status').map(([name]) => name);
+	expect(named).toEqual(expect.arrayContaining([...JOB_REASONS.waiting]));
 });
 
 it('docs/errors.md lists every MeshError code', () => {

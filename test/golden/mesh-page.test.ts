@@ -41,7 +41,9 @@ describe.each(['Mesh', 'Group', 'Registry'])('the section %s of docs/mesh.md', (
 		expect(rows.map(([, signature]) => signature).sort()).toEqual(membersOf(name).map(signatureOf).sort());
 	});
 
-	it('ends each row with a sentence and a link to another page', () => {
-		expect(rows.map(([row]) => row).filter((row) => !/\. \| \[.+\]\([\w/-]+\.md.*\) \|$/.test(row))).toEqual([]);
+	it('ends each row with a sentence, and links each table to the page that teaches it', () => {
+		expect(rows.map(([row]) => row).filter((row) => !row.endsWith('. |'))).toEqual([]);
+		const introductions = section.split(/(?:^\|.*\n)+/m).slice(0, -1);
+		expect(introductions.filter((text) => !/\]\([\w/-]+\.md/.test(text))).toEqual([]);
 	});
 });

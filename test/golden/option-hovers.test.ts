@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import ts from 'typescript';
 import { expect, it } from 'vitest';
 import { OPTION_NAMES } from '../../src/mesh/arguments/options.ts';
-import { read, rowsUnder } from '../support/manual.ts';
+import { documentedOptions } from '../support/manual.ts';
 
 const API = join(import.meta.dirname, '../../src/mesh/api');
 const CALLER = join(API, 'caller.ts');
@@ -39,8 +39,8 @@ function leadingValue(text: string): string {
 	return text.replace(/[`']|,(?=\d)/g, '').split(/[,;:]|\.(?!\d)| \(/)[0]!;
 }
 
-// library-page.test.ts compares this table with the code.
-const rows = rowsUnder(read('docs/options.md'), 'Options of createMesh');
+// library-page.test.ts compares these tables with the code.
+const rows = documentedOptions();
 
 it.each(rows)('the hover of %s explains it in public terms, and states its default', (name, documented) => {
 	const hover = hoverOf(name);

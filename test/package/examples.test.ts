@@ -67,13 +67,13 @@ describe('examples', () => {
 		expect(installed.compile(Object.fromEntries(sources), ['--allowImportingTsExtensions'])).toBe('');
 	}, 120_000);
 
-	it('all have an expected output and are listed in the manual', () => {
+	it('all have an expected output and are listed in their README', () => {
 		// longbow-store runs until it is stopped, and has its own test file.
 		expect([...Object.keys(EXPECTED_OUTPUT), 'testing', 'longbow-store'].sort()).toEqual(
 			files.map((file) => file.replace(/\.ts$/, '')).sort(),
 		);
-		const index = readFileSync(join(repository, 'docs/library.md'), 'utf8');
-		expect(files.filter((file) => !index.includes(`(../examples/${file})`))).toEqual([]);
+		const index = readFileSync(join(repository, 'examples/README.md'), 'utf8');
+		expect(files.filter((file) => !index.includes(`(${file})`))).toEqual([]);
 	});
 
 	it('testing passes its tests', () => {

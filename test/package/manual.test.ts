@@ -41,7 +41,7 @@ it('npm pack writes pages without a broken link, and restores the originals', ()
 	expect(targets.length).toBeGreaterThan(100);
 	expect(targets.filter((target) => !existsSync(target))).toEqual([]);
 	expect(inTree(`package/${PAGE}`)).toContain('`examples/simulate.ts`');
-	expect(inTree('package/docs/services/rooms.md')).toContain('](../../examples/recipes/rooms.ts)');
+	expect(inTree('package/docs/services/state.md')).toContain('](../../examples/recipes/rooms.ts)');
 	expect(pages.filter((page) => inTree(page) !== read(page))).toEqual([]);
 });
 

@@ -15,15 +15,15 @@ export function readAll(directory: string, pattern: RegExp): string {
 		.join('\n');
 }
 
-/** The paths of the pages for users, which are all but the internals. */
-export function userPages(): string[] {
+/** The paths of the pages in `docs`, without the internals. */
+export function manualPages(): string[] {
 	return readdirSync(new URL('docs', ROOT), { recursive: true, encoding: 'utf8' })
 		.map((path) => `docs/${path.replaceAll('\\', '/')}`)
 		.filter((path) => path.endsWith('.md') && !path.startsWith('docs/internals/'));
 }
 
-/** The text of all pages for users. */
-export const readManual = (): string => userPages().map(read).join('\n');
+/** The text of those pages. */
+export const readManual = (): string => manualPages().map(read).join('\n');
 
 /** The distinct values of the pattern's first group, sorted. */
 export function namesIn(text: string, pattern: RegExp): string[] {
@@ -37,4 +37,11 @@ export function rowsUnder(text: string, heading: string): (readonly string[])[] 
 		.filter((section) => section.startsWith(`${heading}\n`))
 		.flatMap((section) => [...section.matchAll(/^\| `([^`]+)` \| (.*) \|$/gm)])
 		.map(([, name, rest]) => [name!, ...rest!.split(' | ')]);
+}
+
+/** The rows of the tables with the options of `createMesh`. */
+export function documentedOptions(): (readonly string[])[] {
+	return ['Options of createMesh', 'Options of the protocol'].flatMap((heading) =>
+		rowsUnder(read('docs/options.md'), heading),
+	);
 }
