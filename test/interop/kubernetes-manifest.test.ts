@@ -1,8 +1,8 @@
-// The manifest of docs/deploying.md is valid, and agrees with the program and the commands of that page.
+// The manifest of docs/containers.md is valid, and agrees with its commands and the program of docs/deploying.md.
 
 import { describe, expect, it } from 'vitest';
 import { DEFAULT_PORT } from '../../src/mesh/arguments/options.ts';
-import { MANIFEST, PAGE, PROGRAM } from '../support/deploying.ts';
+import { CONTAINERS_PAGE, MANIFEST, PAGE, PROGRAM } from '../support/deploying.ts';
 import { kubeToolsPresent } from '../support/kube-tools.ts';
 import { namesIn } from '../support/manual.ts';
 import { type KubeObject, objectsOf, only } from './support/helm.ts';
@@ -15,7 +15,7 @@ const [container] = pod.containers;
 const named = (list: readonly KubeObject[], name: string): KubeObject => list.find((each) => each.name === name);
 
 describe('the manifest for a service that embeds the library', () => {
-	it.runIf(kubeToolsPresent('the manifest of docs/deploying.md'))('contains valid Kubernetes objects', () => {
+	it.runIf(kubeToolsPresent('the manifest of docs/containers.md'))('contains valid Kubernetes objects', () => {
 		expect(objects.map((each) => typeProblems(each))).toEqual([[], [], []]);
 	});
 
@@ -44,9 +44,9 @@ describe('the manifest for a service that embeds the library', () => {
 		expect(namesIn(PROGRAM, /\b(MESH_\w+)/g)).toEqual(expect.arrayContaining(set));
 	});
 
-	it('takes the key from the Secret that the page creates, and starts the file that the page names', () => {
+	it('takes the key from the Secret that the page creates, and starts the file that docs/deploying.md names', () => {
 		const { name, key } = named(container.env, 'MESH_KEYS').valueFrom.secretKeyRef;
-		expect(PAGE).toContain(`kubectl create secret generic ${name} --from-file=${key}=mesh.key\n`);
+		expect(CONTAINERS_PAGE).toContain(`kubectl create secret generic ${name} --from-file=${key}=mesh.key\n`);
 		expect(PAGE).toContain(`$(cat mesh.key) ${container.args.join(' ')}\n`);
 	});
 

@@ -1,11 +1,12 @@
-// The chart, its agents and the manifest of docs/deploying.md, against a real kube-apiserver and etcd.
+// The chart, its agents and the manifest of docs/containers.md, against a real kube-apiserver and etcd.
 
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Agent } from '../netns/support/agent.ts';
 import { describeInNamespaces } from '../netns/support/describe.ts';
 import { Network } from '../netns/support/namespaces.ts';
-import { MANIFEST, PAGE } from '../support/deploying.ts';
+import { CONTAINERS_PAGE, MANIFEST, PAGE } from '../support/deploying.ts';
 import { kubeToolsPresent } from '../support/kube-tools.ts';
+import { read } from '../support/manual.ts';
 import { hasTools } from '../support/tools.ts';
 import { until } from '../support/until.ts';
 import { CHART } from './support/helm.ts';
@@ -106,8 +107,9 @@ describeInNamespaces('a real API server', () => {
 			await untilCluster(agents);
 		});
 
-		it('accepts the manifest and the commands of docs/deploying.md', async () => {
-			const blocks = Array.from(PAGE.matchAll(/```sh\n([^`]*kubectl[^`]*)```/g), ([, block]) => block!);
+		it('accepts the manifest of docs/containers.md, and the commands that create and replace its key', async () => {
+			const pages = CONTAINERS_PAGE + read('docs/encryption.md');
+			const blocks = Array.from(pages.matchAll(/```sh\n([^`]*kubectl[^`]*)```/g), ([, block]) => block!);
 			const keysInUse = async (): Promise<string> => {
 				const [{ env }] = (await server.get('deployment/shop')).spec.template.spec.containers;
 				const { name, key } = env.find((each: { name: string }) => each.name === 'MESH_KEYS').valueFrom.secretKeyRef;

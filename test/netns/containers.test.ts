@@ -43,7 +43,7 @@ function commandsWith(text: string): Container[] {
 }
 
 function composeReplicas(): Container[] {
-	const { deploy, environment: env } = parse(/```yaml\n(.*?)```/s.exec(PAGE)![1]!).services.app;
+	const { deploy, environment: env } = parse(/```yaml\n(services:.*?)```/s.exec(PAGE)![1]!).services.app;
 	return Array.from({ length: deploy.replicas }, (_, i) => ({
 		host: '10.77.0.1',
 		hostname: `id${i}`,
