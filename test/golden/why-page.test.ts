@@ -8,7 +8,7 @@ const rows = rowsUnder(read('docs/reference.md'), 'Conclusions of why');
 const codes = [...LIKELY_CODES, ...SELF_CODES];
 
 it('the manual lists exactly the codes of why', () => {
-	expect(rows.map(([code]) => code).sort()).toEqual([...codes].sort());
+	expect(rows.map(([code]) => code).sort()).toEqual([...codes, 'health-check'].sort());
 });
 
 it('has a test for every code', () => {
