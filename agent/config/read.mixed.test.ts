@@ -254,3 +254,10 @@ it.each<Input>([
 ])('%j gets no hint at an unrelated setting', async (input) =>
 	expect((await read(input)).warnings).toEqual([expect.stringMatching(/is unknown$/)]),
 );
+
+it('accepts each YAML block of docs/operating.md without a warning', async () => {
+	const page = readFileSync(new URL('../../docs/operating.md', import.meta.url), 'utf8');
+	const blocks = page.match(/(?<=^```yaml\n).*?(?=^```$)/gms) ?? [];
+	expect(blocks.length).toBeGreaterThan(2);
+	for (const block of blocks) expect((await read(block)).warnings, block).toEqual([]);
+});

@@ -1,6 +1,18 @@
-"""An HTTP service that uses its agent to follow membership and to forward each request to the owner of its key.
+r"""An HTTP service that uses its agent to follow membership and to forward each request to the owner of its key.
 
-Usage: python3 service.py HOST:PORT AGENT_URL. See docs/other-languages.md.
+Usage: python3 service.py HOST:PORT AGENT_URL. See docs/operating.md#other-languages.
+
+To try it, start three instances with their agents:
+
+    for i in 1 2 3; do
+      longbow-mesh agent --node-id api-$i --gossip-bind-addr 127.0.0.1 --gossip-port 794$i --join 127.0.0.1:7941 \
+        --meta-addr 127.0.0.1:300$i --metrics-addr 127.0.0.1:909$i \
+        --gossip-tags role=api,http=127.0.0.1:800$i --health-check-http http://127.0.0.1:800$i/healthz &
+      python3 examples/python/service.py 127.0.0.1:800$i http://127.0.0.1:909$i &
+    done
+
+`curl 127.0.0.1:8001/keys/user:42` names the same instance through each of the three ports. If you kill that instance,
+the next one answers, and the agents stop routing to it until it restarts.
 """
 
 import json
