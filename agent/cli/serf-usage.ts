@@ -14,7 +14,7 @@ const FLAGS: Readonly<Record<string, string>> = {
 	'-rpc-addr': "use --addr with the status API, by default on port 3001 (Serf's RPC protocol is not supported)",
 	'-rpc-auth': 'use --token-file',
 	'-format': 'use --json',
-	'agent -config-file': 'use --config, with the names in docs/coming-from-serf.md',
+	'agent -config-file': 'use --config, with the names in docs/serf.md#replace-serf',
 	'agent -config-dir': 'use --config with one file',
 	'members -detailed': 'use --output wide',
 	'members -status': 'use --state',

@@ -112,7 +112,7 @@ export function fileValues(file: ConfigFile): { values: Map<OptionName, FileValu
 		return OPTIONS[option].kind.isCommand ? [] : swallowedEntries(name, given, context);
 	});
 	if (!file.hasVariables && isSerfConfiguration(entries.map(([name]) => name))) {
-		const summary = `${label}: looks like a Serf configuration; see docs/coming-from-serf.md`;
+		const summary = `${label}: looks like a Serf configuration; see docs/serf.md#replace-serf`;
 		throw new ConfigError([summary, ...ignored.map(({ message }) => message)]);
 	}
 	return { values, ignored };
