@@ -5,9 +5,9 @@ import { join } from 'node:path';
 import { buildSync } from 'esbuild';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { cliEnv } from '../support/cli.ts';
-import { read } from '../support/manual.ts';
 import { freePorts } from '../support/ports.ts';
 import { runInTest } from '../support/run-in-test.ts';
+import { sampleOf } from '../support/samples.ts';
 import { until } from '../support/until.ts';
 import { type InstalledPackage, installPackage } from './installed.ts';
 
@@ -109,7 +109,7 @@ else startAgent().catch(({ code, message }) => console.log(code, message)).then(
 });
 
 describe('the program of the manual', { timeout: 60_000 }, () => {
-	const [, program = ''] = /^```js\n(.*?)^```$/ms.exec(read('docs/start-agent.md')) ?? [];
+	const program = sampleOf('docs/longbow.md', 'await startAgent(');
 
 	it('fails without a key', async () => {
 		const service = await start('page.mjs', program);
