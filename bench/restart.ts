@@ -12,6 +12,8 @@ import { end } from './support/fork.ts';
 import { Report, timing } from './support/report.ts';
 
 const ROOT = process.cwd();
+/** It has no type annotations, so it also runs as JavaScript. */
+const RECIPE = 'examples/recipes/sharded-http.ts';
 const REQUEST_EVERY_MS = 20;
 /** How long to send requests after the crash: longer than the suspicion timeout. */
 const CRASH_MS = 7_000;
@@ -43,10 +45,8 @@ interface Request {
 
 /** Writes the manual's service with the given routing into a directory that links the package. Returns its path. */
 function install(folder: string, firstPort: number, expression: string): string {
-	const page = readFileSync(join(ROOT, 'docs/guide/routing.md'), 'utf8');
-	const [, code = ''] = /^## A sharded HTTP service\n.*?^```js\n(.*?)^```$/ms.exec(page) ?? [];
-	if (!code.includes(MANUAL_ROUTING))
-		throw new Error(`the service in docs/guide/routing.md must call ${MANUAL_ROUTING}`);
+	const code = readFileSync(join(ROOT, RECIPE), 'utf8');
+	if (!code.includes(MANUAL_ROUTING)) throw new Error(`${RECIPE} must call ${MANUAL_ROUTING}`);
 	mkdirSync(join(folder, 'node_modules'), { recursive: true });
 	rmSync(join(folder, 'node_modules/longbow-mesh'), { force: true });
 	symlinkSync(ROOT, join(folder, 'node_modules/longbow-mesh'));
@@ -168,7 +168,7 @@ const { values } = parseArgs({
 	options: { runs: { type: 'string', default: '5' }, json: { type: 'boolean', default: false } },
 });
 const report = new Report(
-	'Three processes of the service in docs/guide/routing.md, 50 requests per second to those that are ready: each is restarted in turn, then one is ended by SIGKILL.',
+	'Three processes of the service in examples/recipes/sharded-http.ts, 50 requests per second to those that are ready: each is restarted in turn, then one is ended by SIGKILL.',
 	values.json,
 );
 const folder = mkdtempSync(join(tmpdir(), 'longbow-restart-'));

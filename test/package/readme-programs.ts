@@ -1,6 +1,6 @@
 // Runs the first program and the HTTP service, today's or those of a release, and checks their documented behaviour.
 
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { freePort } from '../support/ports.ts';
@@ -8,19 +8,21 @@ import { runInTest } from '../support/run-in-test.ts';
 import type { Running } from '../support/running.ts';
 import { until } from '../support/until.ts';
 
+/** It has no type annotations, so it also runs as JavaScript. */
+const HTTP_SERVICE = 'examples/recipes/sharded-http.ts';
+
 interface Started {
 	readonly process: Running;
 	readonly port: number;
 }
 
-/** The whole programs in the README of a source tree, and the HTTP service, whose page differs between releases. */
-export function readmePrograms(tree: string): string[] {
-	const files = readdirSync(join(tree, 'docs'), { recursive: true, encoding: 'utf8' });
-	const manual = files.filter((name) => name.endsWith('.md'));
-	const pages = manual.map((name) => readFileSync(join(tree, 'docs', name), 'utf8')).join('\n');
-	const [service = ''] = /^#+ A sharded HTTP service\n.*?^```$/ms.exec(pages) ?? [];
-	const text = `${readFileSync(join(tree, 'README.md'), 'utf8')}\n${service}`;
-	return Array.from(text.matchAll(/^```[jt]s\n(import .*?)^```$/gms), ([, code]) => code!);
+/** The first whole program in the README of a source tree, and the HTTP service, which 0.16.0 has in its manual. */
+export function readmePrograms(tree: string): [app: string, service: string] {
+	const read = (path: string): string => readFileSync(join(tree, path), 'utf8');
+	const programIn = (text: string): string => /^```[jt]s\n(import .*?)^```$/ms.exec(text)![1]!;
+	const app = programIn(read('README.md'));
+	if (existsSync(join(tree, HTTP_SERVICE))) return [app, read(HTTP_SERVICE)];
+	return [app, programIn(read('docs/guide/routing.md').split('## A sharded HTTP service\n')[1]!)];
 }
 
 const IS_WINDOWS = process.platform === 'win32';

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { createHashRing } from '../../src/ring/index.ts';
+import { sampleOf } from '../support/samples.ts';
 import { type InstalledPackage, installPackage, repository } from './installed.ts';
 import { checkFirstProgram, checkHttpService, readmePrograms } from './readme-programs.ts';
 
@@ -37,14 +38,12 @@ describe('README.md', () => {
 
 describe('docs/guide/routing.md', () => {
 	it('HTTP service: all processes give the same response, and no request fails when one stops', async () => {
-		const page = readFileSync(join(repository, 'docs/guide/routing.md'), 'utf8');
-		expect(page).toContain(`responds with \`/user:42 from ${ownerOf('/user:42', 3000)}\``);
+		expect(service).toContain(`responds with \`/user:42 from ${ownerOf('/user:42', 3000)}\``);
 		await checkHttpService(installed.project, service);
 	}, 90_000);
 
 	it('has a hash ring example that compiles in strict mode and runs', () => {
-		const page = readFileSync(join(repository, 'docs/guide/routing.md'), 'utf8');
-		const code = /^```ts\n(import .*?)^```$/ms.exec(page)?.[1] as string;
+		const code = sampleOf('docs/guide/routing.md', 'createHashRing');
 		expect(installed.compile({ 'ring.ts': code })).toBe('');
 		expect(installed.run('ring.mjs', code)).toMatch(/^\[ '\w+', '\w+' \]\n$/);
 	}, 120_000);
