@@ -1,7 +1,7 @@
 // A cache that is divided among the members by `route`, and stays correct when a key's requests move for a moment.
 //
 // It grows with the cluster, and loads each value once. A member that resumes after a pause can serve an old value for
-// a moment, until it receives the eviction or emits `missed`. Keep the TTL: see docs/services/replacing-redis.md#cache.
+// a moment, until it receives the eviction or emits `missed`. Keep the TTL: see docs/services/state.md#a-cache.
 //
 // The size limit also removes the keys that have moved to other members. Do not search for those at each `rebalance`,
 // which blocks the process.

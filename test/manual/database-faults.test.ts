@@ -39,7 +39,7 @@ describe.runIf(hasPackages('the lifecycle recipes', 'pg', '@nestjs/core') && has
 		await until('it answers again', answers);
 	});
 
-	it.each(['docs/services/rooms.md', 'docs/guide/lifecycle.md'])(
+	it.each(['docs/services/state.md', 'docs/guide/lifecycle.md'])(
 		'the pool of %s leaves no statement on the server that waits for a lock',
 		async (page) => {
 			const [pool, migration] = [postgres.connect(poolOptionsIn(page)), postgres.connect({ idleTimeoutMillis: 0 })];

@@ -7,7 +7,7 @@ import { type PoolOptions, poolOptionsIn } from './pool-options.ts';
 import type { Rooms } from './room-history.ts';
 import { loadRecipe, type Mutation, simulatedTime, type Table } from './rooms-recipe.ts';
 
-const POOL = poolOptionsIn('docs/services/rooms.md');
+const POOL = poolOptionsIn('docs/services/state.md');
 const POOL_SIZE = 2;
 const STATEMENT_MS = 50;
 const FAULT = { from: 5_000, until: 10_000 };

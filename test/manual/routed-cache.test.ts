@@ -1,4 +1,4 @@
-// The cache of docs/guide/routing.md in simulated time: keys are changed while their owner is away.
+// The cache of docs/services/state.md in simulated time: keys are changed while their owner is away.
 
 import { pathToFileURL } from 'node:url';
 import { beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';

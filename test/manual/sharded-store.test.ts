@@ -1,27 +1,20 @@
-// The program of docs/guide/sharded-store.md, as real processes that are stopped while clients write.
+// The hand-over of examples/longbow-store.ts, as real processes that are stopped while clients write.
 
-import { transformSync } from 'esbuild';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { repository } from '../package/installed.ts';
-import { read } from '../support/manual.ts';
-import { freePort } from '../support/ports.ts';
-import { runInTest } from '../support/run-in-test.ts';
-import { blocksIn } from './blocks.ts';
+import { spawnExampleStore } from '../support/example-store.ts';
 
-const PAGE = 'docs/guide/sharded-store.md';
+async function start(name: string, peer?: string) {
+	const peers = peer === undefined ? {} : { LONGBOW_GOSSIP_STATIC_PEERS: peer };
+	const variables = { LONGBOW_NODE_ID: name, LONGBOW_LOG_LEVEL: 'warn', ...peers };
+	const { running, url, seed } = await spawnExampleStore(repository, variables);
+	onTestFinished(() => running.signal('SIGKILL'));
+	const call = (key: string, init?: RequestInit) => fetch(`${url}/keys/${key}`, init);
+	await expect.poll(async () => (await call('absent')).status, { timeout: 60_000 }).toBe(404);
+	return { running, call, seed };
+}
 
 it('keeps every acknowledged write when two processes stop together, and reports the keys of the last', async () => {
-	const blocks = blocksIn(PAGE, read(PAGE)).map(({ code }) => code);
-	const program = transformSync(blocks.join(''), { loader: 'ts' }).code;
-	const seed = await freePort();
-	async function start(NAME: string, gossipPort: number) {
-		const port = await freePort();
-		const env = { NAME, PORT: `${port}`, GOSSIP_PORT: `${gossipPort}`, MESH_SEEDS: `127.0.0.1:${seed}` };
-		const running = runInTest(process.execPath, ['--input-type=module', '--eval', program], { env, cwd: repository });
-		const call = (key: string, init?: RequestInit) => fetch(`http://127.0.0.1:${port}/keys/${key}`, init);
-		await expect.poll(async () => (await call('absent')).status, { timeout: 60_000 }).toBe(404);
-		return { running, call };
-	}
 	const keys: string[] = [];
 	async function writeTo({ call }: typeof a): Promise<void> {
 		const key = `key-${keys.length}`;
@@ -31,11 +24,11 @@ it('keeps every acknowledged write when two processes stop together, and reports
 		for (const key of keys) expect(await (await call(key)).text()).toBe(key);
 	}
 
-	const a = await start('a', seed);
+	const a = await start('a');
 	for (let i = 0; i < 200; i++) await writeTo(a);
 	expect(keys).toHaveLength(200);
-	const b = await start('b', await freePort());
-	const c = await start('c', await freePort());
+	const b = await start('b', a.seed);
+	const c = await start('c', a.seed);
 	await expectAllKeys(c);
 
 	const exitCodes = Promise.all([a, b].map(({ running }) => running.end('SIGTERM')));
@@ -46,5 +39,6 @@ it('keeps every acknowledged write when two processes stop together, and reports
 
 	c.running.signal('SIGTERM');
 	expect(await c.running.closed).toBe(1);
-	expect(c.running.printed).toMatch(/^\d+ keys were not handed over\n$/);
+	// The agent can log that it is alone.
+	expect(c.running.printed.replace(/^.*This node is alone.*\n/gm, '')).toMatch(/^\d+ keys were not handed over\n$/);
 });
