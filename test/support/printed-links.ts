@@ -25,10 +25,12 @@ export const PRINTED_LINKS: Readonly<Record<string, RegExp>> = {
 	'docs/protocol.md': /`lb`/,
 	'docs/reference.md': /LONGBOW_GOSSIP_PORT/,
 	'docs/serf.md#in-a-consul-pool': /tags/,
+	'docs/serf.md#replace-serf': /bind/,
 	'docs/simulation.md': /invariant/,
 	'docs/troubleshooting.md#a-member-is-overloaded': /add members/,
 	'docs/troubleshooting.md#requests-time-out': /something slow/,
 	'docs/troubleshooting.md#stalls': /CPU limit/,
+	'docs/tuning.md#large-clusters': /wmem_max/,
 	'docs/tuning.md#without-tcp': /streams/,
 };
 
