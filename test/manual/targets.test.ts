@@ -1,20 +1,17 @@
-// The recipe of docs/services/jobs.md for many targets, in simulated time.
+// One job for each of 2,000 targets, as docs/services/jobs.md advises, in simulated time.
 
 import { once } from 'node:events';
-import { pathToFileURL } from 'node:url';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { Mesh } from '../../src/mesh/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
-import { buildRecipe } from '../support/recipes.ts';
 
 type Run = (target: string, signal: AbortSignal) => Promise<void>;
 
 const TARGETS = Array.from({ length: 2_000 }, (_, i) => `device:${i}`);
 
-let ownEach: (mesh: Mesh, targets: readonly string[], run: Run) => void;
-beforeAll(async () => {
-	({ ownEach } = await import(pathToFileURL(await buildRecipe('examples/recipes/targets.ts')).href));
-});
+function ownEach(mesh: Mesh, targets: readonly string[], run: Run): void {
+	for (const target of targets) mesh.own(target, (signal) => run(target, signal));
+}
 
 /** Four members that have divided the targets. */
 async function startService(cluster: TestCluster) {
@@ -34,7 +31,7 @@ async function startService(cluster: TestCluster) {
 	return { start, overlaps, runsPerTarget: () => [...new Set(runs.values())] };
 }
 
-describe('ownEach', () => {
+describe('a job for each target', () => {
 	it('runs each target on both sides of a partition, and once after it has healed', () =>
 		runCluster({}, async (cluster) => {
 			const { runsPerTarget } = await startService(cluster);
@@ -59,7 +56,7 @@ describe('ownEach', () => {
 		}));
 });
 
-it('ownEach never runs a target twice while a member is replaced', () =>
+it('a job for each target never runs a target twice while a member is replaced', () =>
 	runCluster({}, async (cluster) => {
 		const { start, overlaps, runsPerTarget } = await startService(cluster);
 		await start('e');
