@@ -1,4 +1,11 @@
 // A lock with fencing tokens in PostgreSQL, and a unique key, for a job whose late or repeated writes would do harm.
+//
+// Run the SQL in `SCHEMA` once, and adapt `writeInvoices` to your work. A lock alone is not enough, because it can expire
+// while its holder is paused. A write with an old token throws, and so does a run that finds the lock held; the schedule
+// reports both as warnings.
+//
+// Keep each write to one statement, because a holder that is paused inside a transaction blocks its successor. Give the
+// pool timeouts that allow for your longest statement.
 
 import type { Mesh } from 'longbow-mesh';
 import type { Pool } from 'pg';

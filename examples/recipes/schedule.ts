@@ -1,4 +1,5 @@
 // The schedules of docs/services/jobs.md: a fixed period, cron expressions in a time zone, and a single date.
+// If a cron expression has six fields, the first one is for seconds.
 
 import { Cron } from 'croner';
 import type { Mesh } from 'longbow-mesh';

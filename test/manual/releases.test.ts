@@ -1,16 +1,13 @@
-// The table "Releasing a change" of docs/deploying.md in simulated time: each safe order, and the harm without it.
+// The changes of a running service in docs/deploying.md and docs/services/jobs.md, in simulated time: each safe order,
+// and the harm without it.
 
 import { describe, expect, it } from 'vitest';
 import type { Mesh } from '../../src/mesh/index.ts';
 import type { NodeOptions, NodeProcess } from '../../src/testing/index.ts';
-import { PAGE } from '../support/deploying.ts';
-import { blocksIn } from './blocks.ts';
+import { runSample, sampleOf } from '../support/samples.ts';
 import { type Deployment, PERIOD_MS, type Release, withDeployment } from './deployment.ts';
 
 const WORKER = { role: 'worker' };
-const AsyncFunction = (async () => undefined).constructor as FunctionConstructor;
-
-const blockWith = (text: string): string => blocksIn('', PAGE).find(({ code }) => code.includes(text))!.code;
 
 interface Form {
 	readonly key?: string;
@@ -82,7 +79,7 @@ describe('moving a job to a group', () => {
 			await service.start({ jobs: (mesh) => schedule(service, mesh) }, 3);
 			// The switch is itself a due time.
 			const switchAt = service.dateIn(40_000 - service.cluster.now);
-			const code = blockWith('switchAt')
+			const code = sampleOf('docs/services/jobs.md', 'switchAt')
 				.replace(/'20\d\d-.*Z'/, `${switchAt.getTime()}`)
 				.replaceAll('60_000', `${PERIOD_MS}`);
 			const options = () => ({ tags: WORKER });
@@ -234,7 +231,7 @@ describe('blue/green', () => {
 			colour,
 			liveColours: async () => [...live],
 		};
-		await new AsyncFunction(...Object.keys(names), blockWith('liveColours'))(...Object.values(names));
+		await runSample('docs/deploying.md', 'liveColours', names);
 		await node!.ready();
 	}
 
