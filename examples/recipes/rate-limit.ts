@@ -1,4 +1,8 @@
 // A login route whose rate limit is shared by all processes.
+//
+// Install express and express-rate-limit, save this file as login.mjs, and run `node login.mjs 3000` and
+// `node login.mjs 3001`. Five requests succeed, and further ones get status 429, even after you have restarted one
+// process and then the other. A sixth request can pass only in the moment after a start, while the keys move.
 
 import express from 'express';
 import { rateLimit } from 'express-rate-limit';

@@ -1,4 +1,4 @@
-// The first program of docs/services/rate-limits.md, run as the page says.
+// The recipe for Express of docs/services/rate-limits.md, run as its comment says.
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
@@ -14,7 +14,7 @@ it.runIf(present)('two processes share one limit, and keep it when both restart 
 	const ports = [await freePort(), await freePort()];
 	const gossip = [await freePort(), await freePort()];
 	const program = await buildRecipe('examples/recipes/rate-limit.ts');
-	// The ports of the page may be in use.
+	// The ports of the recipe may be in use.
 	const code = readFileSync(program, 'utf8')
 		.replace(/:400([01])/g, (_, at) => `:${gossip[at]}`)
 		.replace('port + 1e3', `port === ${ports[0]} ? ${gossip[0]} : ${gossip[1]}`);
