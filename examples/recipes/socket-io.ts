@@ -1,4 +1,7 @@
 // A Socket.IO server that shares its rooms with those of all members.
+//
+// Start it with `NAME=a`, and again with `NAME=b PORT=3001 GOSSIP_PORT=7947 MESH_SEEDS=127.0.0.1:7946`. A client on
+// port 3000 then gets `online` when another one connects to port 3001.
 
 import { createServer } from 'node:http';
 import { createMesh, runService } from 'longbow-mesh';

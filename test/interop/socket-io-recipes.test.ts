@@ -1,4 +1,4 @@
-// The recipes of docs/services/socket-io.md and docs/services/nestjs.md, each as two processes with real clients.
+// The recipes of docs/services/socket-io.md and docs/services/frameworks.md, each as two processes with real clients.
 
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { freePort } from '../support/ports.ts';

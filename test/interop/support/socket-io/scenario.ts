@@ -7,7 +7,7 @@ export interface Scenario {
 	readonly options?: () => NonNullable<Settings['options']>;
 	run(deployment: Deployment): Promise<unknown>;
 	readonly observes: unknown;
-	/** Only if the Redis adapter differs. docs/services/socket-io.md lists each difference. */
+	/** Only if the Redis adapter differs. docs/services/socket-io.md lists the differences that need a change. */
 	readonly withRedis?: unknown;
 	/** Only if its sharded variant differs from the Redis adapter. */
 	readonly withSharded?: unknown;
