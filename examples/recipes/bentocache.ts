@@ -1,4 +1,14 @@
 // A BentoCache store whose memory layer is kept current over the mesh.
+//
+// With BentoCache 1.3 or newer, replace `bentostore().useL1Layer(memoryDriver()).useBus(redisBusDriver(…))` with
+// `meshStore(mesh, memoryDriver())`. You can add an L2 layer to the store that it returns.
+// - A process that may have lost evictions empties its memory layer, in all namespaces. That also happens when another
+//   member crashes, so expect more cache misses then.
+// - Keep a TTL. It is also the only remedy if a value changes while its factory is loading it.
+// - As with Redis, a write returns before the other processes have evicted the key.
+// - The bus carries keys, not values. Without an L2 layer, each process loads its own entries, and `deleteByTag` affects
+//   only the process that calls it. In that case pass `skipBusNotify: true` to `getOrSet`. Otherwise each load evicts the
+//   key from the other processes.
 
 import { bentostore } from 'bentocache';
 import type { BusDriver, CreateDriverResult, L1CacheDriver, RawCommonOptions } from 'bentocache/types';

@@ -1,5 +1,13 @@
 // GraphQL subscriptions across processes: an event target for GraphQL Yoga, and an engine for graphql-subscriptions.
 //
+// Delete the class that you do not use, with its import. With Yoga 5 or newer, call
+// `createPubSub({ eventTarget: new MeshEventTarget(mesh) })`. With graphql-subscriptions 3, which Apollo Server and
+// NestJS applications use, replace `RedisPubSub` with `new MeshPubSub(mesh)`.
+//
+// The events of one process arrive in order. Unlike with Redis, two clients can see the events of different processes
+// in different orders. Events are not stored, so a process can lose some. Its node then emits `missed`, which you can
+// use to make its clients query again. Payloads are sent as JSON, even to the same process, so a `Date` becomes a string.
+//
 // Each event goes to every member, whether that member has a subscriber or not. If several services share a mesh,
 // give each its own topic as the second argument of the constructor.
 //

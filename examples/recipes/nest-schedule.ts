@@ -1,7 +1,23 @@
 // A NestJS module that runs each tick of a `@Cron` method in one process.
 //
-// `SchedulerRegistry` does not list these jobs, but `mesh.status.jobs` does. The options `waitForCompletion` and
-// `threshold` have no effect.
+// It needs croner, and @nestjs/schedule 4.1 or newer. Import it in the place of `ScheduleModule.forRoot()`, and remove
+// the locks that only choose a process. A tick can still run twice, as in a partition, so keep a lock or a unique key
+// where that would do harm. Check these points when you switch:
+// - The key of a schedule is the method's `name`, or else `Class.method`, and must be unique in the mesh. Give a method
+//   a `name` if a bundler renames classes, or if another service has the same class.
+// - Only processes that have the method and a weight above 0 run it, so do not omit `setWeight(1)`. To keep it on some
+//   of them, call `schedule` on a group.
+// - Without `timeZone` or `utcOffset`, all processes need the same local time zone.
+//
+// The methods also behave differently in a few ways:
+// - A tick waits for the previous run, and ticks that pile up become one run. The options `waitForCompletion` and
+//   `threshold` have no effect.
+// - An error becomes the warning `MESH_LISTENER_FAILED`, and does not reach the logger of NestJS.
+// - croner computes the due times, and gives the same ones for every `CronExpression`. It rejects some presets, such as
+//   `@weekdays`. To leave the day of the month or of the week open, write `*`. With a full range such as `1-31` or
+//   `0-6`, the job runs every day, even if the other field names one day.
+// - `SchedulerRegistry` does not list these jobs, but `mesh.status.jobs` does.
+// - `@Interval`, `@Timeout` and jobs that you add to `SchedulerRegistry` still run in every process.
 
 import { Inject, Module } from '@nestjs/common';
 import { DiscoveryModule, DiscoveryService, MetadataScanner, ModuleRef } from '@nestjs/core';

@@ -1,5 +1,11 @@
 // A limiter for rate-limiter-flexible whose store is the counters of the mesh.
 //
+// With version 4 or newer, replace `RateLimiterRedis` and its client, and keep the other options:
+// `new RateLimiterMesh({ storeClient: createCounters(mesh, 'login'), points: 5, duration: 900 })`.
+//
+// All methods work, and so do `blockDuration` and `duration: 0`. No call fails because of the network, so you need no
+// `insuranceLimiter`. Counts do not survive the end of all processes, so keep permanent bans in a database.
+//
 // It differs from `RateLimiterRedis` in these cases:
 // - A count never falls below 0, so `reward` gives no points in advance. After `set(key, 0)`, `get` returns `null`.
 // - `block` never lowers a count, and a block of 0 seconds stays permanent. With Redis, the next `consume` limits it

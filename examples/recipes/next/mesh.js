@@ -3,7 +3,7 @@
 import { connection } from 'next/server';
 import { register } from './handlers.js';
 
-// During development, Next.js evaluates this module again after an edit.
+// During development, Next.js evaluates this module again after an edit, at the next request that imports it.
 if (process.env.NODE_ENV === 'development' && globalThis.mesh) register(globalThis.mesh);
 
 /** @returns {Promise<import('longbow-mesh').Mesh>} */
