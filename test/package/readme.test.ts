@@ -8,7 +8,8 @@ import { type InstalledPackage, installPackage, repository } from './installed.t
 import { checkFirstProgram, checkHttpService, readmePrograms } from './readme-programs.ts';
 
 const readme = readFileSync(join(repository, 'README.md'), 'utf8');
-const [app = '', service = ''] = readmePrograms(repository);
+const app = sampleOf('README.md', 'function report()');
+const [, service = ''] = readmePrograms(repository);
 
 let installed: InstalledPackage;
 
