@@ -57,7 +57,7 @@ function omitUnlisted(event) {
 
 /** Lets the search rank the page about a subject above the types and fields that only have a similar name. */
 function indexSubjects({ searchResults, searchFields, searchFieldWeights }) {
-	searchFieldWeights.subjects = 200;
+	searchFieldWeights.subjects = 400;
 	for (const [index, result] of searchResults.entries())
 		if (result.isDocument()) searchFields[index].subjects = subjectsOf(readFileSync(result.frontmatter.path, 'utf8'));
 }

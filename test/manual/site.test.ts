@@ -128,7 +128,7 @@ describe.runIf(hasChromium)('in a browser', () => {
 		await expect.poll(() => search('createCounters'), patience).toContain('longbow-mesh/rate-limit.createCounters');
 		const best = async (text: string) => (await search(text))[0];
 		await expect.poll(() => best('presence'), patience).toBe('Presence and registries');
-		await expect.poll(() => best('quorum'), patience).toBe('Jobs and cron schedules');
+		await expect.poll(() => best('lock'), patience).toBe('Jobs, cron and locks');
 		await expect.poll(() => best('split brain'), patience).toBe('Troubleshooting');
 		await expect.poll(() => best('ackTimeout'), patience).toBe('Tuning');
 		expect(await search('soak')).not.toContain('Maintaining the project');
