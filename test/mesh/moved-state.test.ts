@@ -141,6 +141,26 @@ describe('a node whose seed is gone rejoins through its stored members before it
 		}));
 });
 
+describe('a seed that may not use its stored members is not ready before they have contacted it', () => {
+	it.each<[string, string, Options, (file: string) => string]>([
+		['with a file of 0.16.0', 'prod', seeds(PROD), withoutOrigin],
+		['with a new name and no seeds', 'renamed', seeds(), (file) => file],
+	])('%s', (_, name, options, edit) =>
+		runCluster({}, async (cluster) => {
+			const seed = await cluster.start({ name: 'prod', ip: PROD, stateDir: 'state', ...options });
+			await cluster.start({ name: 'stays', seeds: [PROD] });
+			await cluster.sleep(5_000);
+			await seed.leave();
+			const file = edit((await disk(cluster, 'prod').read())!);
+			await cluster.start({ name, ip: PROD, port: 7000, ...seeds() });
+			await disk(cluster, name).write(file);
+			const node = await cluster.restart(name, { port: 7946, stateDir: 'state', ...options });
+			await node.ready();
+			expect(names(node)).toBe(`${name} stays`);
+		}),
+	);
+});
+
 describe('a file without an origin, as 0.16.0 writes it', () => {
 	it.each<[string, Options, string]>([
 		['is not used if a seed answers', seeds(STAGE), 'copy stage'],
