@@ -10,21 +10,18 @@ import { UnsupportedPattern } from './regexp-parser.ts';
 const FilterType = { nodes: 0, tag: 1 } as const;
 const TAG_FILTER = fieldNames('Expr', 'Tag');
 
-/** `unreadable`: one of the filters cannot be evaluated, so the query is not answered. */
-export type FilterVerdict = 'match' | 'no-match' | 'unreadable';
-
 export interface Filtered {
 	readonly name: string;
 	readonly tags: Readonly<Record<string, string>>;
 }
 
-/** All filters must match; an absent tag counts as an empty one, as in serf. */
-export function judgeFilters(filters: readonly Uint8Array[], self: Filtered): FilterVerdict {
-	if (filters.length > MAX_FILTERS) return 'unreadable';
+/** All filters must match. An absent tag counts as an empty one, as in Serf, and an unreadable filter matches nothing. */
+export function matchesFilters(filters: readonly Uint8Array[], self: Filtered): boolean {
+	if (filters.length > MAX_FILTERS) return false;
 	try {
-		return filters.every((filter) => filterMatches(filter, self)) ? 'match' : 'no-match';
+		return filters.every((filter) => filterMatches(filter, self));
 	} catch (error) {
-		if (error instanceof WireError || error instanceof UnsupportedPattern) return 'unreadable';
+		if (error instanceof WireError || error instanceof UnsupportedPattern) return false;
 		throw error;
 	}
 }

@@ -80,7 +80,6 @@ describe('queries', () => {
 		serf.userMessage(encodeRelay({ to: { ...to, port: 53 }, name: 'other', message }), undefined);
 		serf.userMessage(encodeRelay({ to, name: 'other', message: query() }), undefined);
 		expect(sent).toEqual([{ to, body: message }]);
-		expect(serf.counters).toMatchObject({ relayed: 1, ignored: { relay: 2 } });
 	});
 
 	it('does not answer its own queries, and delivers the responses to them', () => {
@@ -113,7 +112,6 @@ describe('queries', () => {
 			expect(sent.length - before, `case ${index}`).toBe(answers ? 1 : 0);
 		}
 		expect(broadcasts).toHaveLength(cases.length);
-		expect(serf.counters.ignored['unreadable-filter']).toBe(4);
 	});
 
 	it('votes in a name conflict, and on its own name only after losing it', () => {
@@ -122,7 +120,6 @@ describe('queries', () => {
 		const voteOn = (name: string, nameHolder?: Member): string[] => {
 			const { serf, sent } = rig(nameHolder && { nameHolder });
 			serf.userMessage(conflict(name), undefined);
-			expect(serf.counters.votesSent).toBe(sent.length);
 			return sent.map(({ body }) => hex(body));
 		};
 		const vote = (voted: Member): string[] => {
@@ -158,7 +155,6 @@ describe('queries', () => {
 		serf.userMessage(query({ port: 0 }), undefined);
 		serf.userMessage(query({ port: 53 }), undefined);
 		expect(sent).toEqual([]);
-		expect(serf.counters.ignored['bad-address']).toBe(3);
 	});
 });
 

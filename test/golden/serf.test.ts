@@ -2,7 +2,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { utf8, utf8Text } from '../../src/base/index.ts';
-import { judgeFilters } from '../../src/serf/filters.ts';
+import { matchesFilters } from '../../src/serf/filters.ts';
 import { decodeKeyRequest, encodeKeyResponse } from '../../src/serf/key-messages.ts';
 import {
 	decodeIntent,
@@ -64,9 +64,9 @@ describe('serf messages, byte for byte', () => {
 
 	it('evaluates query filters', () => {
 		const filters = decodeQuery(vector('query').bytes).filters;
-		expect(judgeFilters(filters, { name: 'node-a', tags: { role: 'web' } })).toBe('match');
-		expect(judgeFilters(filters, { name: 'node-a', tags: { role: 'db' } })).toBe('no-match');
-		expect(judgeFilters(filters, { name: 'node-c', tags: { role: 'web' } })).toBe('no-match');
+		expect(matchesFilters(filters, { name: 'node-a', tags: { role: 'web' } })).toBe(true);
+		expect(matchesFilters(filters, { name: 'node-a', tags: { role: 'db' } })).toBe(false);
+		expect(matchesFilters(filters, { name: 'node-c', tags: { role: 'web' } })).toBe(false);
 	});
 
 	it('writes and reads acks and answers of queries', () => {

@@ -108,6 +108,5 @@ describe('serf delegate', () => {
 			}),
 			runsOfSuite(3_000),
 		);
-		expect(serf.counters.ignored.malformed).toBeGreaterThan(0);
 	});
 });

@@ -48,7 +48,7 @@ export function rig({ nameHolder, ...options }: SerfOptions & { readonly nameHol
 		listener: {
 			heard: (event) => all.delivered.push(event),
 			asked: (asked) => all.asked.push(asked),
-			answered: (response) => all.answered.push(response) > 0,
+			answered: (response) => all.answered.push(response),
 		},
 	});
 	const crashed: Member = { ...member('crashed'), state: 'dead' };
