@@ -3,6 +3,7 @@
 import { type Address, utf8 } from '../../src/base/index.ts';
 import { createSerfDelegate, type SerfDelegate, type SerfOptions } from '../../src/serf/delegate.ts';
 import { encodeState, type SerfState, type UserEvent } from '../../src/serf/messages.ts';
+import { SerfClocks } from '../../src/serf/node.ts';
 import type { AskedQuery } from '../../src/serf/queries.ts';
 import { encodeQuery, type Query, type QueryResponse } from '../../src/serf/query-messages.ts';
 import type { DelegateHost, Member } from '../../src/swim/index.ts';
@@ -34,7 +35,7 @@ export interface Rig {
 }
 
 /** A delegate named `us` that knows the members `other`, `third` and `crashed`. Only `third` is a longbow-mesh node. */
-export function rig({ nameHolder, ...options }: SerfOptions & { readonly nameHolder?: Member } = {}): Rig {
+export function rig({ nameHolder, ...options }: Partial<SerfOptions> & { readonly nameHolder?: Member } = {}): Rig {
 	const all: Omit<Rig, 'serf' | 'host'> = {
 		broadcasts: [],
 		sent: [],
@@ -44,6 +45,9 @@ export function rig({ nameHolder, ...options }: SerfOptions & { readonly nameHol
 		answered: [],
 	};
 	const serf = createSerfDelegate({
+		clocks: new SerfClocks(),
+		uptimeMs: () => 1_000,
+		expectsState: false,
 		...options,
 		listener: {
 			heard: (event) => all.delivered.push(event),
