@@ -1,7 +1,7 @@
 // The frame that all Serf messages have: a type byte and a msgpack map.
 
 import { WireError } from '../swim/index.ts';
-import { MsgpackReader, MsgpackWriter } from '../wire/index.ts';
+import { MsgpackReader, MsgpackWriter, readMap } from '../wire/index.ts';
 import { MAX_LAMPORT_TIME } from './lamport.ts';
 
 /** First byte of every serf message. */
@@ -18,7 +18,7 @@ export const SerfType = {
 	relay: 9,
 } as const;
 
-/** Calls `read` for each field of the map that is in `names`; it must read exactly one value. */
+/** Reads the map after the type byte; see `readMap`. */
 export function readFields(
 	message: Uint8Array,
 	names: readonly Uint8Array[],
@@ -27,20 +27,6 @@ export function readFields(
 	const reader = new MsgpackReader();
 	reader.reset(message, 1);
 	readMap(reader, names, read);
-}
-
-/** Like `readFields`, for a nested map. */
-export function readMap(
-	reader: MsgpackReader,
-	names: readonly Uint8Array[],
-	read: (field: number, reader: MsgpackReader) => void,
-): void {
-	let field = -1;
-	for (let left = reader.mapHeader(); left > 0; left--) {
-		field = reader.key(names, field + 1);
-		if (field < 0) reader.skip();
-		else read(field, reader);
-	}
 }
 
 /** Reads a Lamport time and rejects values above the maximum. */

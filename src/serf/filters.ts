@@ -2,7 +2,7 @@
 
 import { utf8Text } from '../base/index.ts';
 import { WireError } from '../swim/index.ts';
-import { fieldNames, MsgpackReader } from '../wire/index.ts';
+import { fieldNames, MsgpackReader, readMap } from '../wire/index.ts';
 import { MAX_FILTERS } from './query-messages.ts';
 import { matches } from './regexp.ts';
 import { UnsupportedPattern } from './regexp-parser.ts';
@@ -37,12 +37,9 @@ function filterMatches(filter: Uint8Array, self: Filtered): boolean {
 	if (type !== FilterType.tag) throw new WireError('unknown-type', `filter of type ${type}`);
 	let pattern = '';
 	let tag = '';
-	let field = -1;
-	for (let left = reader.mapHeader(); left > 0; left--) {
-		field = reader.key(TAG_FILTER, field + 1);
+	readMap(reader, TAG_FILTER, (field) => {
 		if (field === 0) pattern = utf8Text(reader.view());
-		else if (field === 1) tag = utf8Text(reader.view());
-		else reader.skip();
-	}
+		else tag = utf8Text(reader.view());
+	});
 	return matches(pattern, Object.hasOwn(self.tags, tag) ? (self.tags[tag] as string) : '');
 }

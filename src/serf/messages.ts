@@ -1,8 +1,8 @@
 // Encodes and decodes intents, user events and push/pull state (serf messages.go).
 
 import { EMPTY, utf8, utf8Text } from '../base/index.ts';
-import { fieldNames, type MsgpackReader, type MsgpackWriter } from '../wire/index.ts';
-import { encode, readFields, readMap, readTime, SerfType, writeMap } from './fields.ts';
+import { fieldNames, type MsgpackReader, type MsgpackWriter, readMap } from '../wire/index.ts';
+import { encode, readFields, readTime, SerfType, writeMap } from './fields.ts';
 
 /** A join or leave intent with its Lamport time. */
 export interface Intent {

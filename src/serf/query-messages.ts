@@ -1,9 +1,9 @@
 // Encodes and decodes queries, responses and relayed responses (serf messages.go).
 
-import { type Address, compareBytes, EMPTY, ipBytes, ipText, utf8, utf8Text } from '../base/index.ts';
+import { type Address, EMPTY, ipBytes, ipText, utf8, utf8Text } from '../base/index.ts';
 import type { Member, MemberState } from '../swim/index.ts';
-import { fieldNames, MsgpackReader, MsgpackWriter } from '../wire/index.ts';
-import { encode, readFields, readMap, readTime, SerfType, writeMap } from './fields.ts';
+import { fieldNames, MsgpackReader, MsgpackWriter, readMap, writeTags } from '../wire/index.ts';
+import { encode, readFields, readTime, SerfType, writeMap } from './fields.ts';
 
 /** Bits of a query's Flags. In a response, `ack` marks a bare acknowledgement. */
 export const QueryFlag = { ack: 1, noBroadcast: 2 } as const;
@@ -219,7 +219,7 @@ export function encodeConflictResponse(member: Member): Uint8Array {
 		(w) => w.uint(pmax),
 		(w) => w.uint(pmin),
 		(w) => w.uint(MEMBER_STATUS[member.state]),
-		(w) => writeStrings(w, member.tags),
+		(w) => writeTags(w, member.tags),
 	]);
 }
 
@@ -231,14 +231,4 @@ function readList(reader: MsgpackReader): readonly Uint8Array[] {
 		if (list.length <= MAX_FILTERS) list.push(new Uint8Array(element));
 	}
 	return list;
-}
-
-function writeStrings(writer: MsgpackWriter, strings: Readonly<Record<string, string>>): void {
-	const entries = Object.entries(strings).map(([key, value]) => [utf8(key), utf8(value)] as const);
-	entries.sort(([a], [b]) => compareBytes(a, b));
-	writer.mapHeader(entries.length);
-	for (const [key, value] of entries) {
-		writer.str(key);
-		writer.str(value);
-	}
 }

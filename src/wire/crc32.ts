@@ -1,6 +1,8 @@
 // CRC-32/IEEE, as in zlib, over a range of bytes, four bytes at a time.
 
 // `zlib.crc32` is missing in Node.js 22.0 and 22.1, and its call overhead exceeds the cost of a short packet.
+/** The wrapper of a packet: type byte and checksum. */
+export const CRC_BYTES = 5;
 const POLYNOMIAL = 0xedb88320;
 
 /** Four tables of 256 entries: table k is for a byte that is k bytes before the end of a step. */

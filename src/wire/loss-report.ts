@@ -6,8 +6,9 @@
 // Bit 0 of the flags marks a reply. Other bits, and bytes after the last mark, are ignored.
 
 import { type DegradedMark, type LossReport, WireError } from '../swim/index.ts';
+import { readUint32 } from './chunks.ts';
 import type { MsgpackWriter } from './msgpack-writer.ts';
-import { LOSS_REPORT, uint32, writeMark } from './own-messages.ts';
+import { LOSS_REPORT, writeMark } from './own-messages.ts';
 
 const HEAD_BYTES = 3;
 const MARK_HEAD_BYTES = 11;
@@ -37,8 +38,8 @@ export function readLossReport(bytes: Uint8Array, start: number, end: number): L
 		const next = name + (name <= end ? bytes[name - 1]! : 0);
 		if (next > end) throw new WireError('bad-sync', 'loss report with a truncated mark');
 		marks.push({
-			processId: uint32(bytes, at),
-			serial: uint32(bytes, at + 4),
+			processId: readUint32(bytes, at),
+			serial: readUint32(bytes, at + 4),
 			remainingMs: (bytes[at + 8]! << 8) | bytes[at + 9]!,
 			name: bytes.subarray(name, next),
 		});

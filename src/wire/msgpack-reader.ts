@@ -239,6 +239,20 @@ export class MsgpackReader {
 	}
 }
 
+/** Reads a map. Calls `read` for each field that is in `names`, which must read exactly one value, and skips the others. */
+export function readMap(
+	reader: MsgpackReader,
+	names: readonly Uint8Array[],
+	read: (field: number, reader: MsgpackReader) => void,
+): void {
+	let field = -1;
+	for (let left = reader.mapHeader(); left > 0; left--) {
+		field = reader.key(names, field + 1);
+		if (field < 0) reader.skip();
+		else read(field, reader);
+	}
+}
+
 // For the tags c0..db: size of the length field after the tag, and number of further bytes. nil, (unused), false,
 // true, bin 8 16 32, ext 8 16 32, float 32 64, uint 8..64, int 8..64, fixext 1..16, str 8 16 32
 const LENGTH_SIZE = [0, 0, 0, 0, 1, 2, 4, 1, 2, 4, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 2, 4];

@@ -11,24 +11,26 @@ export const MAX_META_BYTES = 512;
 
 const reader = new MsgpackReader();
 
-/**
- * Encodes tags. Keys are sorted in byte order, so equal tags give equal bytes.
- * @throws {RangeError} when they exceed 512 bytes.
- */
+/** Encodes tags as a Meta. @throws {RangeError} when they exceed 512 bytes. */
 export function encodeTags(tags: Readonly<Record<string, string>>): OwnBytes {
-	const entries = Object.entries(tags).map(([key, value]) => ({ key: utf8(key), value: utf8(value) }));
-	entries.sort((a, b) => compareBytes(a.key, b.key));
 	const writer = new MsgpackWriter(MAX_META_BYTES);
 	writer.byte(TAGS_MAGIC);
+	writeTags(writer, tags);
+	if (writer.at > MAX_META_BYTES) {
+		throw new RangeError(`tags: ${writer.at} bytes encoded; at most ${MAX_META_BYTES} are allowed`);
+	}
+	return writer.copy();
+}
+
+/** Writes the map of strings. Keys are sorted in byte order, so equal tags give equal bytes. */
+export function writeTags(writer: MsgpackWriter, tags: Readonly<Record<string, string>>): void {
+	const entries = Object.entries(tags).map(([key, value]) => ({ key: utf8(key), value: utf8(value) }));
+	entries.sort((a, b) => compareBytes(a.key, b.key));
 	writer.mapHeader(entries.length);
 	for (const { key, value } of entries) {
 		writer.str(key);
 		writer.str(value);
 	}
-	if (writer.at > MAX_META_BYTES) {
-		throw new RangeError(`tags: ${writer.at} bytes encoded; at most ${MAX_META_BYTES} are allowed`);
-	}
-	return writer.copy();
 }
 
 /**

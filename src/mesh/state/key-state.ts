@@ -1,7 +1,8 @@
 // The rule for which keys are in force when both commands and the configuration change them.
 
 import { createHash } from 'node:crypto';
-import { MAX_KEYS, type StoredKeys } from './state.ts';
+import { MAX_KEYS } from '../../wire/index.ts';
+import type { StoredKeys } from './state.ts';
 
 type Keys = readonly Uint8Array[];
 
