@@ -27,11 +27,8 @@ describe('copies', () => {
 });
 
 describe('ByteRange', () => {
-	it('is empty at first and when cleared', () => {
+	it('is empty at first', () => {
 		const range = new ByteRange();
-		expect(range.length).toBe(0);
-		range.set(utf8('abc'), 0, 3);
-		range.clear();
 		expect(range.length).toBe(0);
 		expect(range.equals(EMPTY)).toBe(true);
 		expect(range.copy()).toEqual(EMPTY);
@@ -39,7 +36,7 @@ describe('ByteRange', () => {
 
 	it('equals bytes of the same length and content', () => {
 		const range = rangeOf(utf8('xabcx'), 1, 4);
-		expect(range.text()).toBe('abc');
+		expect(range.view()).toEqual(utf8('abc'));
 		expect(range.equals(utf8('abc'))).toBe(true);
 		for (const other of ['ab', 'abcx', 'abd', '']) expect(range.equals(utf8(other))).toBe(false);
 	});

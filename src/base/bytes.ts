@@ -71,11 +71,6 @@ export class ByteRange {
 		this.end = end;
 	}
 
-	/** Makes the range empty. */
-	clear(): void {
-		this.set(EMPTY, 0, 0);
-	}
-
 	/** Whether the range has the same content as `other`. */
 	equals(other: Uint8Array): boolean {
 		const length = this.end - this.start;
@@ -92,11 +87,6 @@ export class ByteRange {
 	/** Copies the bytes, so that the caller can retain them. */
 	copy(): OwnBytes {
 		return copyBytes(this.view());
-	}
-
-	/** Decodes the range as UTF-8 for display; see {@link utf8Text}. */
-	text(): string {
-		return utf8Text(this.view());
 	}
 }
 

@@ -2,7 +2,6 @@
 
 /** Formats an instant, given in milliseconds since 1970. */
 export interface Clock {
-	readonly utc: boolean;
 	/** `14:02` format. */
 	minute(ms: number): string;
 	/** `14:02:34` format. */
@@ -17,7 +16,6 @@ export interface Clock {
 export function clock(utc: boolean): Clock {
 	const milli = (ms: number): string => stamp(ms, utc).slice(11, 23);
 	return {
-		utc,
 		minute: (ms) => milli(ms).slice(0, 5),
 		second: (ms) => milli(ms).slice(0, 8),
 		milli,

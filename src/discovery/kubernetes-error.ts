@@ -11,7 +11,6 @@ export type Verb = 'list' | 'watch';
 export interface Status {
 	readonly code?: number;
 	readonly message?: string;
-	readonly reason?: string;
 	readonly details?: { readonly retryAfterSeconds?: number };
 }
 

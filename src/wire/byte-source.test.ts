@@ -33,7 +33,7 @@ describe('MsgpackScanner', () => {
 		const reader = new MsgpackReader();
 		reader.reset(value);
 		reader.skip();
-		expect(reader.done, 'the reader agrees').toBe(true);
+		expect(reader.at, 'the reader agrees').toBe(reader.end);
 		const scanner = new MsgpackScanner();
 		for (let end = 0; end < value.length; end++) expect(scanner.scan(value, 0, end)).toBe(-1);
 		expect(scanner.leastBytes).toBeLessThanOrEqual(value.length);

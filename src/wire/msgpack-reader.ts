@@ -24,11 +24,6 @@ export class MsgpackReader {
 		this.end = end;
 	}
 
-	/** Whether all bytes have been read. */
-	get done(): boolean {
-		return this.at >= this.end;
-	}
-
 	/** Reads a map's entry count. Nothing is preallocated, so a forged count is harmless. */
 	mapHeader(): number {
 		const tag = this.byte();

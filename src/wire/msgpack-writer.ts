@@ -49,11 +49,11 @@ export class MsgpackWriter {
 	 * Writes a string or byte string. Both use the old format: older versions of memberlist cannot read `str 8` and
 	 * `bin`.
 	 */
-	str(value: Uint8Array, start = 0, end: number = value.length): void {
-		const length = end - start;
+	str(value: Uint8Array): void {
+		const { length } = value;
 		if (length <= 31) this.byte(0xa0 | length);
 		else this.#header16or32(0xda, length);
-		this.raw(value, start, end);
+		this.raw(value);
 	}
 
 	/** Writes nil. */
@@ -87,13 +87,13 @@ export class MsgpackWriter {
 	}
 
 	/** Writes bytes without a header, such as a field name made by {@link fieldNames}. */
-	raw(value: Uint8Array, start = 0, end: number = value.length): void {
-		const length = end - start;
+	raw(value: Uint8Array): void {
+		const { length } = value;
 		this.reserve(length);
 		const { bytes, at } = this;
 		// For a few bytes, a loop is faster than a call of `set`.
-		if (length <= 32) for (let i = 0; i < length; i++) bytes[at + i] = value[start + i] as number;
-		else bytes.set(length === value.length ? value : value.subarray(start, end), at);
+		if (length <= 32) for (let i = 0; i < length; i++) bytes[at + i] = value[i] as number;
+		else bytes.set(value, at);
 		this.at = at + length;
 	}
 

@@ -1,7 +1,7 @@
 // Tests msgpack encoding and decoding for every tag, width and truncation.
 
 import { describe, expect, it } from 'vitest';
-import { ByteRange } from '../base/index.ts';
+import { ByteRange, utf8Text } from '../base/index.ts';
 import { type RejectCode, WireError } from '../swim/index.ts';
 import { MsgpackReader } from './msgpack-reader.ts';
 import { fieldNames, MsgpackWriter } from './msgpack-writer.ts';
@@ -44,7 +44,7 @@ describe('MsgpackReader', () => {
 	])('reads %s as the integer %d', (text, value) => {
 		const r = reader(text);
 		expect(r.uint()).toBe(value);
-		expect(r.done).toBe(true);
+		expect(r.at).toBe(r.end);
 	});
 
 	it.each(['ff', 'd080', 'd18000', 'd280000000', 'd38000000000000000', 'cf0020000000000000', 'a0', 'c3', 'cb'])(
@@ -75,8 +75,8 @@ describe('MsgpackReader', () => {
 		const r = reader(text);
 		const range = new ByteRange();
 		r.range(range);
-		expect(range.text()).toBe(value);
-		expect(r.done).toBe(true);
+		expect(utf8Text(range.view())).toBe(value);
+		expect(r.at).toBe(r.end);
 		expect(Buffer.from(reader(text).view()).toString()).toBe(value);
 	});
 
@@ -102,7 +102,7 @@ describe('MsgpackReader', () => {
 		const names = fieldNames('Node', 'SeqNo', 'SourceAddr');
 		const r = reader('a55365714e6f a44e6f6465 a44e6f6466 d9044e6f6465 da000a536f7572636541646472 a14e');
 		expect([0, 2, 1, 1, 9, 0].map((hint) => r.key(names, hint))).toEqual([1, 0, -1, 0, 2, -1]);
-		expect(r.done).toBe(true);
+		expect(r.at).toBe(r.end);
 		expect(codeOf(() => reader('01').key(names, 0))).toBe('bad-field');
 	});
 
@@ -122,7 +122,7 @@ describe('MsgpackReader', () => {
 		].join('');
 		const r = reader(values);
 		let count = 0;
-		for (; !r.done; count++) r.skip();
+		for (; r.at < r.end; count++) r.skip();
 		expect(count).toBe(42);
 		expect(codeOf(() => reader('91c1').skip())).toBe('bad-msgpack');
 	});
@@ -131,7 +131,7 @@ describe('MsgpackReader', () => {
 		const r = new MsgpackReader();
 		r.reset(new Uint8Array(100_001).fill(0x91, 0, 100_000));
 		r.skip();
-		expect(r.done).toBe(true);
+		expect(r.at).toBe(r.end);
 	});
 
 	it('reports truncation at every position, regardless of declared lengths', () => {

@@ -18,7 +18,7 @@ it.each([[PING], [INDIRECT_PING], [ALIVE], [LONG]])(
 			for (let hint = 0; hint <= names.length; hint++) {
 				reader.reset(name);
 				expect(reader.field(packed, hint)).toBe(index);
-				expect(reader.done).toBe(true);
+				expect(reader.at).toBe(reader.end);
 			}
 			for (let i = 1; i < name.length; i++) {
 				const other = new Uint8Array(name);

@@ -29,14 +29,14 @@ const listen = (options: StreamOptions) => {
 
 /** Decodes the bytes as a listener and returns the outcome; `waiting` for an incomplete message. */
 function outcomeOf(options: StreamOptions, bytes: Uint8Array): [RejectCode, string] | 'accepted' | 'waiting' {
-	const { decoder } = listen(options);
+	const { recorded, decoder } = listen(options);
 	try {
 		decoder.push(bytes);
 	} catch (error) {
 		if (error instanceof WireError) return [error.code, error.message];
 		throw error;
 	}
-	return decoder.pending ? 'waiting' : 'accepted';
+	return recorded.messages.length === 0 ? 'waiting' : 'accepted';
 }
 
 function codeOf(options: StreamOptions, bytes: Uint8Array): string {
@@ -66,7 +66,6 @@ describe('stream decoder', () => {
 			streamError(plain, 'dialer', 'no'),
 		];
 		decoder.push(join(...parts));
-		expect(decoder.pending).toBe(false);
 		expect(recorded.messages).toEqual([
 			{ type: 'ping', seqNo: 7, node: utf8('x') },
 			{ type: 'ack', seqNo: 8 },
@@ -102,19 +101,7 @@ describe('stream decoder', () => {
 	it('ignores an empty user message', () => {
 		const { recorded, decoder } = listen(plain);
 		decoder.push(streamUser(plain, 'dialer', EMPTY));
-		expect(decoder.pending).toBe(false);
 		expect(recorded.messages).toEqual([]);
-	});
-
-	it('reports pending only while a message or label is incomplete', () => {
-		const { decoder } = listen({ ...plain, label: 'blue' });
-		const stream = streamAck({ ...plain, label: 'blue' }, 'dialer', 1);
-		const pending = Array.from(stream, (_, i) => {
-			decoder.push(stream.subarray(i, i + 1));
-			return decoder.pending;
-		});
-		const label = [true, true, true, true, true, false];
-		expect(pending).toEqual([...label, ...Array(stream.length - label.length - 1).fill(true), false]);
 	});
 
 	it('keeps failing after invalid input', () => {
@@ -122,7 +109,6 @@ describe('stream decoder', () => {
 		expect(() => decoder.push(hex('63'))).toThrow(WireError);
 		expect(() => decoder.push(streamAck(plain, 'dialer', 1))).toThrow('message type 99');
 		expect(recorded.messages).toEqual([]);
-		expect(decoder.pending).toBe(false);
 	});
 
 	it.each([1, 3, 4, 5, 7, 11, 12, 14, 255])('rejects message type %d on a stream', (type) => {

@@ -21,7 +21,6 @@ class LayeredDecoder implements StreamDecoder {
 	readonly #handler: StreamHandler;
 	#source: ByteSource = new ByteSource();
 	readonly #reading: Reading<never>;
-	#insideMessage = false;
 	/** Memory used by the entries decoded so far from an incomplete message. */
 	readonly #retained: Retained = { bytes: 0 };
 	#failure: unknown;
@@ -31,10 +30,6 @@ class LayeredDecoder implements StreamDecoder {
 		this.#label = labelBytes(options.label);
 		this.#handler = handler;
 		this.#reading = this.#readStream(role);
-	}
-
-	get pending(): boolean {
-		return this.#insideMessage || this.#source.length > 0;
 	}
 
 	get held(): number {
@@ -48,7 +43,6 @@ class LayeredDecoder implements StreamDecoder {
 			this.#reading.next();
 		} catch (error) {
 			this.#failure = error;
-			this.#insideMessage = false;
 			this.#source = new ByteSource();
 			this.#retained.bytes = 0;
 			throw error;
@@ -59,12 +53,7 @@ class LayeredDecoder implements StreamDecoder {
 		yield* rejectOtherProtocol(this.#source, role);
 		if (role === 'listener') yield* this.#readLabel();
 		else yield* checkKeyRejection(this.#source, this.#options);
-		for (;;) {
-			yield* this.#source.peek(1);
-			this.#insideMessage = true;
-			yield* this.#readMessage();
-			this.#insideMessage = false;
-		}
+		for (;;) yield* this.#readMessage();
 	}
 
 	*#readLabel(): Reading<void> {

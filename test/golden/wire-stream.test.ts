@@ -27,18 +27,15 @@ function decode(options: StreamOptions, role: StreamRole, stream: Uint8Array): S
 	const whole = new RecordedStream();
 	const atOnce = createStreamDecoder(options, role, whole);
 	atOnce.push(stream);
-	expect(atOnce.pending).toBe(false);
 	const pieces = new RecordedStream();
 	const slowly = createStreamDecoder(options, role, pieces);
 	for (let i = 0; i < stream.length; i++) {
-		expect(slowly.pending).toBe(i > 0 && pieces.messages.length === 0 && !isLabelAlone(stream, i));
+		expect(pieces.messages).toEqual([]);
 		slowly.push(stream.subarray(i, i + 1));
 	}
 	expect(pieces.messages).toEqual(whole.messages);
 	return whole.messages;
 }
-
-const isLabelAlone = (stream: Uint8Array, length: number): boolean => stream[0] === 0xf4 && length === 2 + stream[1]!;
 
 // biome-ignore lint/suspicious/noExplicitAny: the decoded fields of a vector
 function pushPullOf(decoded: any): PushPull {

@@ -2,8 +2,11 @@
 
 import { expect, it } from 'vitest';
 import { SyncPage } from '../message.ts';
-import { BUCKETS, bucketStart } from '../state/view-digest.ts';
+import { BUCKETS } from '../state/view-digest.ts';
 import { PageTracker } from './page-tracker.ts';
+
+/** The lowest name hash in a bucket. */
+const bucketStart = (bucket: number): number => (bucket * 2 ** 32) / BUCKETS;
 
 /** The peer has one member in each of the buckets 1 to 8. This node has members in the `own` buckets. */
 function transfer(own: readonly number[] = []) {

@@ -1,8 +1,10 @@
 // Tests the broadcast queue (SWIM §4.1): priority, retransmit limit and packet size.
+
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { utf8 } from '../../base/bytes.ts';
+import { utf8Text } from '../../base/index.ts';
 import { createCodec } from '../../wire/index.ts';
 import type { Codec } from '../codec.ts';
 import { BroadcastQueue, retransmitLimit } from './broadcast-queue.ts';
@@ -58,7 +60,7 @@ function drain(queue: BroadcastQueue, { max = 5, limit = 4, from = codec } = {})
 		syncPage: ignore,
 		syncPageEnd: ignore,
 		beacon: ignore,
-		user: (body) => names.push(body.text().replace(/\.*$/, '')),
+		user: (body) => names.push(utf8Text(body.view()).replace(/\.*$/, '')),
 		rejected: (code, detail) => {
 			throw new Error(`${code}: ${detail}`);
 		},

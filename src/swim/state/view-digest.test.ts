@@ -5,7 +5,10 @@ import { ipBytes } from '../../base/address.ts';
 import { utf8 } from '../../base/bytes.ts';
 import { xxHash32 } from '../../base/xxhash32.ts';
 import { type Identity, IdentityPool } from './identity.ts';
-import { BUCKETS, bucketOf, bucketStart, DigestSums } from './view-digest.ts';
+import { BUCKETS, bucketOf, DigestSums } from './view-digest.ts';
+
+/** The lowest name hash in a bucket. */
+const bucketStart = (bucket: number): number => (bucket * 2 ** 32) / BUCKETS;
 
 const pool = new IdentityPool(() => ({}));
 

@@ -12,11 +12,6 @@ export function bucketOf(nameHash: number): number {
 	return nameHash >>> BUCKET_SHIFT;
 }
 
-/** The lowest name hash in a bucket. */
-export function bucketStart(bucket: number): number {
-	return bucket * 2 ** BUCKET_SHIFT;
-}
-
 /** Reads the bitmap of a page. */
 export function hasBucket(bitmap: Uint8Array, bucket: number): boolean {
 	return (bitmap[bucket >> 3]! & (1 << (bucket & 7))) !== 0;
