@@ -21,7 +21,8 @@ export function ipText(bytes: Uint8Array): string | undefined {
 	// `join` returns a flat string. Comparing a concatenated one is slow in V8, and every ack compares one.
 	if (bytes.length === 4) return bytes.join('.');
 	if (bytes.length !== 16) return undefined;
-	if (isMapped(bytes)) return ipText(bytes.subarray(12));
+	const plain = unmapped(bytes);
+	if (plain !== bytes) return ipText(plain);
 	const groups: number[] = [];
 	for (let i = 0; i < 16; i += 2) groups.push(((bytes[i] as number) << 8) | (bytes[i + 1] as number));
 	return compressGroups(groups);
@@ -32,9 +33,11 @@ export function ipBytes(host: string): Uint8Array | undefined {
 	return host.includes(':') ? ipv6Bytes(host.split('%', 1)[0] as string) : ipv4Bytes(host);
 }
 
-function isMapped(bytes: Uint8Array): boolean {
-	for (let i = 0; i < 10; i++) if (bytes[i] !== 0) return false;
-	return bytes[10] === 0xff && bytes[11] === 0xff;
+/** Converts an IPv4-mapped IPv6 address (RFC 4291 §2.5.5.2) to its 4 bytes. */
+export function unmapped(bytes: Uint8Array): Uint8Array {
+	if (bytes.length !== 16 || bytes[10] !== 0xff || bytes[11] !== 0xff) return bytes;
+	for (let i = 0; i < 10; i++) if (bytes[i] !== 0) return bytes;
+	return bytes.subarray(12);
 }
 
 // RFC 5952: the longest run of at least two zero groups becomes `::`; of equal runs, the first.

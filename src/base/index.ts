@@ -1,6 +1,6 @@
 // base: general helpers that know nothing of a cluster, and also run in browsers.
 
-export { type Address, formatAddress, ipBytes, ipText, sameAddress } from './address.ts';
+export { type Address, formatAddress, ipBytes, ipText, sameAddress, unmapped } from './address.ts';
 export {
 	asciiInto,
 	ByteRange,

@@ -14,7 +14,7 @@ const drawn = new Map<string, { readonly high: Uint32Array; readonly low: Uint32
 /** Distance on the circle from a key to the next point of the member. */
 function distance(member: string, count: number, [high, low]: readonly [number, number]): bigint {
 	const points = drawn.get(member) ?? { high: new Uint32Array(4_096), low: new Uint32Array(4_096) };
-	if (!drawn.has(member)) writePoints(member, 4_096, points.high, points.low, 0);
+	if (!drawn.has(member)) writePoints(member, 4_096, points.high, points.low);
 	drawn.set(member, points);
 	let [nearest, nearestLow] = [Number.POSITIVE_INFINITY, 0];
 	for (let i = 0; i < count; i++) {

@@ -106,7 +106,7 @@ export class Circle {
 		// The points of a smaller weight are a prefix of those of a larger one.
 		const count = Math.max(before, after);
 		const [high, low] = [new Uint32Array(count), new Uint32Array(count)];
-		writePoints(member, count, high, low, 0);
+		writePoints(member, count, high, low);
 		for (let i = Math.min(before, after); i < count; i++) {
 			const word = high[i] as number;
 			this.sectors[sectorOf(word)]?.note(word, low[i] as number, slot, after < before);

@@ -127,31 +127,25 @@ function gapsOf(weights: ReadonlyMap<string, number>, member: string, own: Uint3
 }
 
 function ownPoints(weights: ReadonlyMap<string, number>, member: string): Uint32Array {
-	let own = new Uint32Array(0);
-	eachMember(
-		new Map([[member, weights.get(member) ?? 0]]),
-		(_, high, length) => {
-			own = high.slice(0, length).sort();
-		},
-		thinningFor(totalOf(weights)),
-	);
-	return own;
+	const length = pointCount(weights.get(member) ?? 0, thinningFor(totalOf(weights)));
+	const high = new Uint32Array(length);
+	writePoints(member, length, high, new Uint32Array(length));
+	return high.sort();
 }
 
 /** Yields the points of each member in reused arrays. */
 function eachMember(
 	weights: ReadonlyMap<string, number>,
 	visit: (name: string, high: Uint32Array, length: number) => void,
-	thinning: number = thinningFor(totalOf(weights)),
 ): void {
-	const maxWeight = Math.max(0, ...weights.values());
-	const room = maxWeight === 0 ? 0 : pointCount(maxWeight, thinning);
+	const thinning = thinningFor(totalOf(weights));
+	const room = pointCount(Math.max(0, ...weights.values()), thinning);
 	const high = new Uint32Array(room);
 	const low = new Uint32Array(room);
 	for (const [name, weight] of weights) {
 		if (weight === 0) continue;
 		const length = pointCount(weight, thinning);
-		writePoints(name, length, high, low, 0);
+		writePoints(name, length, high, low);
 		visit(name, high, length);
 	}
 }

@@ -91,12 +91,7 @@ export class SourceLimiter {
 		// Move the host to the end, so that the first entry is the one to evict.
 		if (known) this.#byHost.delete(host);
 		this.#byHost.set(host, source);
-		if (this.#byHost.size > this.#capacity) {
-			for (const [oldest] of this.#byHost) {
-				this.#byHost.delete(oldest);
-				break;
-			}
-		}
+		if (this.#byHost.size > this.#capacity) this.#byHost.delete(this.#byHost.keys().next().value!);
 		return source;
 	}
 
