@@ -170,7 +170,7 @@ describe('MsgpackWriter', () => {
 		expect(head(32).slice(0, 6)).toBe('da0020');
 		expect(head(65535).slice(0, 6)).toBe('daffff');
 		expect(head(65536)).toBe('db00010000');
-		expect(written((w) => w.str(hex('00616200'), 1, 3))).toBe('a26162');
+		expect(written((w) => w.str(hex('6162')))).toBe('a26162');
 	});
 
 	it('writes headers, bools and nil', () => {
