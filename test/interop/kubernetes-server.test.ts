@@ -4,9 +4,9 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Agent } from '../netns/support/agent.ts';
 import { describeInNamespaces } from '../netns/support/describe.ts';
 import { Network } from '../netns/support/namespaces.ts';
-import { CONTAINERS_PAGE, MANIFEST, PAGE } from '../support/deploying.ts';
+import { MANIFEST, PAGE } from '../support/deploying.ts';
 import { kubeToolsPresent } from '../support/kube-tools.ts';
-import { read } from '../support/manual.ts';
+import { blockOf } from '../support/samples.ts';
 import { hasTools } from '../support/tools.ts';
 import { until } from '../support/until.ts';
 import { CHART } from './support/helm.ts';
@@ -108,22 +108,19 @@ describeInNamespaces('a real API server', () => {
 		});
 
 		it('accepts the manifest of docs/containers.md, and the commands that create and replace its key', async () => {
-			const pages = CONTAINERS_PAGE + read('docs/encryption.md');
-			const blocks = Array.from(pages.matchAll(/```sh\n([^`]*kubectl[^`]*)```/g), ([, block]) => block!);
 			const keysInUse = async (): Promise<string> => {
 				const [{ env }] = (await server.get('deployment/shop')).spec.template.spec.containers;
 				const { name, key } = env.find((each: { name: string }) => each.name === 'MESH_KEYS').valueFrom.secretKeyRef;
 				return atob((await server.get(`secret/${name}`)).data[key]);
 			};
-			expect(blocks).toHaveLength(2);
 			server.write('shop.yaml', MANIFEST);
 			await server.sh(/^.*openssl .* mesh\.key\)$/m.exec(PAGE)![0]);
 
-			await server.sh(blocks[0]!);
+			await server.sh(blockOf('docs/containers.md', 'kubectl apply'));
 			expect(await keysInUse()).toBe(await server.sh('cat mesh.key'));
 
 			// Without a controller, the rollout never ends.
-			await server.sh(blocks[1]!.replace(' && sleep 30', ' --watch=false'));
+			await server.sh(blockOf('docs/encryption.md', 'kubectl apply').replace(' && sleep 30', ' --watch=false'));
 			expect(await keysInUse()).toBe(await server.sh('cat mesh.key new.key'));
 		});
 	});

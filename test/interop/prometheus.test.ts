@@ -6,6 +6,7 @@ import { METRICS } from '../../src/serve/metrics/index.ts';
 import { type AgentProcess, startAgentProcess } from '../support/agent-process.ts';
 import { boardExpressions } from '../support/grafana.ts';
 import { type Prometheus, startPrometheus } from '../support/prometheus.ts';
+import { blockOf } from '../support/samples.ts';
 
 const present = spawnSync('prometheus', ['--version']).error === undefined;
 if (!present) {
@@ -55,6 +56,11 @@ describe.runIf(present)('a real Prometheus', () => {
 				.poll(() => query(`gossip_pings_total{direction="${direction}"}`), FIRST_SAMPLE)
 				.toEqual(each(positive));
 		}
+	});
+
+	it("answers the manual's query for the lifetime of a key with one number", async () => {
+		const days = () => prometheus.values(blockOf('docs/encryption.md', '2^32'));
+		await expect.poll(days, FIRST_SAMPLE).toEqual([expect.toSatisfy((value) => value > 0 && value < Infinity)]);
 	});
 
 	it('scrapes gossip_member_state_changes_total at 0 before anything happened', async () => {

@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { repository } from '../package/installed.ts';
 import { manualPages, read, readAll } from '../support/manual.ts';
 import { hasPackages } from '../support/test-packages.ts';
-import { type Block, blocksIn, missingPart, printingPrograms } from './blocks.ts';
+import { type Block, blocksIn, missingPart, otherBlocksIn, printingPrograms } from './blocks.ts';
 import { compile } from './compile.ts';
 
 function filesIn(directory: string, extension: string): string[] {
@@ -54,6 +54,17 @@ it('a test runs each block that is no excerpt', () => {
 		samples.some(([, path, , text]) => path === page && code.includes(text!));
 	const notRun = blocks.filter((block) => !excerpts.includes(block) && !isRun(block));
 	expect(notRun.map(({ page, line }) => `${page}:${line}`)).toEqual([]);
+});
+
+it('a test runs each shell, YAML, JSON and PromQL block of the pages for users', () => {
+	const samples = [...tests.matchAll(/\bblockOf\(\s*'([^']+)',\s*(['"])(.+?)\2/gs)];
+	const isRun = (page: string, code: string): boolean =>
+		page === 'docs/guide/getting-started.md' || // tutorial.test.ts takes these steps
+		code.includes('docker run ') || // needs Docker; test/netns/containers.test.ts applies the flags
+		code.startsWith('kubectl get --raw ') || // the pod proxy needs a kubelet
+		samples.some(([, path, , text]) => path === page && code.includes(text!));
+	const pages = manualPages().filter((page) => !/^docs\/(cli|protocol|limits|simulation)\.md$/.test(page));
+	expect(pages.flatMap((page) => otherBlocksIn(read(page)).filter((code) => !isRun(page, code)))).toEqual([]);
 });
 
 describe('excerpts', () => {

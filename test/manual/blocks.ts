@@ -1,4 +1,4 @@
-// Finds the JavaScript and TypeScript blocks of a page, and compares excerpts with their files.
+// Finds the code blocks of a page, and compares excerpts with their files.
 
 export interface Block {
 	readonly page: string;
@@ -14,6 +14,7 @@ export interface Block {
 
 const BLOCK = /^((?:[ \t]*<!--.*-->\n)*)([ \t]*)```(m?js|cjs|javascript|ts|typescript)\b.*\n([\s\S]*?)^\2```$/gm;
 const PRINTING_PROGRAM = /^```js\n((?:(?!```).*\n)+)```\n\nIt prints:\n\n```text\n([^`]+)```$/gm;
+const OTHER_BLOCK = /(?<=^([ \t]*)```(?:sh|yaml|json|promql)\n).*?(?=^\1```$)/gms;
 const GAP = /^\/\/ …$/m;
 
 export function blocksIn(page: string, text: string): Block[] {
@@ -26,6 +27,9 @@ export function blocksIn(page: string, text: string): Block[] {
 		declarations: comments.match(/(?<=<!-- )declare .*(?= -->)/g) ?? [],
 	}));
 }
+
+/** The shell, YAML, JSON and PromQL blocks. */
+export const otherBlocksIn = (text: string): string[] => text.match(OTHER_BLOCK) ?? [];
 
 /** The blocks that are followed by "It prints:", with that output. */
 export function printingPrograms(text: string): { code: string; output: string }[] {

@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
 import { parse } from 'yaml';
 import { Running } from '../support/running.ts';
+import { blockOf } from '../support/samples.ts';
 import { Bridge, type Published } from './support/containers.ts';
 import { describeInNamespaces } from './support/describe.ts';
 import { Network } from './support/namespaces.ts';
@@ -43,7 +44,7 @@ function commandsWith(text: string): Container[] {
 }
 
 function composeReplicas(): Container[] {
-	const { deploy, environment: env } = parse(/```yaml\n(services:.*?)```/s.exec(PAGE)![1]!).services.app;
+	const { deploy, environment: env } = parse(blockOf('docs/containers.md', 'services:')).services.app;
 	return Array.from({ length: deploy.replicas }, (_, i) => ({
 		host: '10.77.0.1',
 		hostname: `id${i}`,

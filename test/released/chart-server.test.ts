@@ -9,6 +9,7 @@ import { KubeServer } from '../interop/support/kube-server.ts';
 import { describeInNamespaces } from '../netns/support/describe.ts';
 import { Network } from '../netns/support/namespaces.ts';
 import { kubeToolsPresent } from '../support/kube-tools.ts';
+import { blockOf } from '../support/samples.ts';
 import { hasTools } from '../support/tools.ts';
 import { release } from './release-build.ts';
 
@@ -20,8 +21,7 @@ const present = hasTools(WHAT, 'kube-apiserver', 'etcd', 'openssl') && kubeTools
 const GUIDE = readFileSync(new URL('../../deploy/helm/longbow/README.md', import.meta.url), 'utf8');
 const STEPS_TO_NULL = /```sh\n([^`]*keep-replicas[^`]*)```/.exec(GUIDE)![1]!;
 const STATE_ON_CLAIM = /```yaml\n(volumeClaimTemplates[^`]*)```/.exec(GUIDE)![1]!;
-const MANUAL = readFileSync(new URL('../../docs/kubernetes.md', import.meta.url), 'utf8');
-const READ_KEY = /^.*kubectl get secret.*$/m.exec(MANUAL)![0];
+const READ_KEY = blockOf('docs/kubernetes.md', 'kubectl get secret');
 const GENERATED = 'longbow-generated-key';
 const KEY = Buffer.alloc(32, 'key').toString('base64');
 const MODES = ['--server-side=false', '--server-side=true'];
@@ -118,7 +118,7 @@ function testNewReleases(): void {
 		const key = await keysAfter(CHART, `--set-json 'args=["agent","--gossip-label-selector=a"]'`);
 		expect(Buffer.from(key!, 'base64')).toHaveLength(32);
 		expect(await server.sh(/kubectl .* get secret .*/.exec(await server.sh('helm get notes longbow'))![0])).toBe(key);
-		expect(await server.sh(`${READ_KEY}; cat gossip.keys`)).toBe(key);
+		expect(await server.sh(`${READ_KEY}cat gossip.keys`)).toBe(key);
 		await server.sh(`helm uninstall longbow; kubectl delete secret ${GENERATED}`);
 		expect(await keysAfter(CHART)).not.toBe(key);
 	});

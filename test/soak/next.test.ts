@@ -11,6 +11,7 @@ import {
 } from '../support/framework-app.ts';
 import { runInTest } from '../support/run-in-test.ts';
 import type { Running } from '../support/running.ts';
+import { blockOf } from '../support/samples.ts';
 import { until } from '../support/until.ts';
 
 const NEXT = 'node_modules/next/dist/bin/next';
@@ -28,8 +29,8 @@ async function createNextApp(): Promise<App> {
 	return app;
 }
 
-function node({ directory, env }: App, args: string[], more?: NodeJS.ProcessEnv): Running {
-	return runInTest(process.execPath, args, { cwd: directory, env: { ...env, NEXT_TELEMETRY_DISABLED: '1', ...more } });
+function node({ directory, env }: App, args: string[]): Running {
+	return runInTest(process.execPath, args, { cwd: directory, env: { ...env, NEXT_TELEMETRY_DISABLED: '1' } });
 }
 
 it(
@@ -56,7 +57,10 @@ it(
 		expect(await build.closed, build.output).toBe(0);
 		expect(app.events).toEqual([]);
 
-		const server = node(app, ['.next/standalone/server.js'], { HOSTNAME: '127.0.0.1', NEXT_MANUAL_SIG_HANDLE: 'true' });
+		// No shell remains, so that signals reach the server.
+		const command = `exec env ${blockOf('docs/services/frameworks.md', '.next/standalone')}`;
+		const env = { ...app.env, NEXT_TELEMETRY_DISABLED: '1', HOSTNAME: '127.0.0.1' };
+		const server = runInTest('sh', ['-c', command], { cwd: app.directory, env });
 		await untilAnswer(server, `${app.url}/greeting`, 'Hello, world');
 		await untilAnswer(server, app.url, '2 members');
 		await expectGracefulStop(app, server, '/greeting');

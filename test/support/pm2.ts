@@ -5,9 +5,9 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
 import { repository } from '../package/installed.ts';
-import { read } from './manual.ts';
 import { freePort, freePorts } from './ports.ts';
 import { Running } from './running.ts';
+import { blockOf } from './samples.ts';
 
 export const WORKERS = 2;
 const PM2 = join(repository, 'test/tools/node_modules/pm2/bin/pm2');
@@ -26,7 +26,9 @@ interface Pm2Options {
 }
 
 export async function startPm2(program: string, { variables }: Pm2Options = {}): Promise<Pm2> {
-	const flags = /^pm2 start service\.js (.*)$/m.exec(read('docs/services/frameworks.md'))![1]!.split(' ');
+	const flags = /^pm2 start service\.js (.*)$/m
+		.exec(blockOf('docs/services/frameworks.md', 'pm2 start'))![1]!
+		.split(' ');
 	const home = mkdtempSync(join(tmpdir(), 'longbow-pm2-'));
 	const ports = { PORT: `${await freePort()}`, GOSSIP_PORT: `${await freePorts(2 * WORKERS)}` };
 	const env = { PATH: process.env.PATH, ...OFFLINE, PM2_HOME: home, ...ports, ...variables };
