@@ -88,6 +88,22 @@ describe('a listener of a quiet topic', () => {
 		for (const { outcome } of listeners) expect(await outcome).toBe('event');
 	});
 
+	it('keeps its stream and its place after it has closed its channel', async () => {
+		const { listen, publish } = await serve();
+		const listeners = await times(MAX_VIEWERS, listen);
+		for (const { session } of listeners) session.close();
+		await Promise.all(listeners.map(({ session }) => once(session, 'goaway')));
+		for (let round = 0; round < 4; round++) {
+			vi.advanceTimersByTime(30_000);
+			await Promise.all(
+				listeners.map(({ session, outcome }) => Promise.race([once(session, 'remoteSettings'), outcome])),
+			);
+			expect((await listen()).rejection).toBe(status.RESOURCE_EXHAUSTED);
+		}
+		publish();
+		for (const { outcome } of listeners) expect(await outcome).toBe('event');
+	});
+
 	it('gets the next event after it was suspended for an hour, if nobody needed its place', async () => {
 		const { listen, publish } = await serve();
 		const listener = await listen();
