@@ -52,6 +52,7 @@ it.each<[Input, string, string]>([
 	[{ LONGBOW_GOSSIP_TAGS: '{"version": 1.10}' }, 'tags', 'version=1.10'],
 	[{ LONGBOW_GOSSIP_TAGS: `'{"zone":"a","role":"b"}'` }, 'tags', 'zone=a,role=b'],
 	['gossip:\n  tags: |\n    # role=db\n    zone=a\n    #rack=7', 'tags', 'zone=a'],
+	['gossip:\n  tags:\n    motd: |\n      # Title\n      text\n', 'tags', '{"motd":"# Title\\ntext\\n"}'],
 	['gossip:\n  allowNames: |\n    a-*\n    # b, c\n', 'allowNames', 'a-*'],
 	['gossip:\n  label: "#1"', 'label', '#1'],
 	['gossip:\n  label: |\n    #prod\n', 'label', '#prod'],

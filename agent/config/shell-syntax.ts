@@ -22,7 +22,8 @@ export function literalSyntax(given: Given, kind: Kind<unknown>, isVariable: boo
 	}
 	if (kind.isPath && text.startsWith('~')) return '~ is read as the name of a directory; write an absolute path';
 	// systemd and `docker --env-file` pass on a comment that follows a value, and so does a block of YAML.
-	if ((isVariable || text.includes('\n')) && /^#\s|\s#/.test(text))
+	const isBlock = typeof given === 'string' && given.includes('\n');
+	if ((isVariable || isBlock) && /^#\s|\s#/.test(text))
 		return 'the text after # is part of the value; put comments on their own line';
 	return undefined;
 }
