@@ -36,6 +36,7 @@ it.each([
 	['2 million line ends of Windows', 'agent --print-config --config', () => `log: text${'\r\n'.repeat(2e6)}`, 'limit'],
 	['4 million empty lines', 'agent --print-config --config', () => `LONGBOW_LOG=a${'\n'.repeat(4e6)}`, 'limit'],
 	['a quoted value of 4 MB', 'agent --print-config --config', () => `nodeId: "${'a'.repeat(4e6)}"`, 'must be'],
+	['2 million escapes', 'agent --print-config --config', () => `LONGBOW_LOG=${'\\a'.repeat(2e6)}`, 'limit'],
 	['a scenario of 11 million lines', 'sim --scenario', () => `[${'1,\r\n'.repeat(11e6)}1]`, 'limit'],
 ])('%s: rejected within a heap of 64 MiB', (_, command, text, problem) => {
 	const path = join(directory, 'large');
