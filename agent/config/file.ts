@@ -3,7 +3,7 @@
 import { optionOf } from './aliases.ts';
 import { ConfigError, quotedValue } from './config-error.ts';
 import { parseEnvFile, type Variable } from './env-file.ts';
-import type { Given } from './kinds.ts';
+import { type Given, isMapping } from './kinds.ts';
 import { OPTION_NAMES, OPTIONS } from './options.ts';
 import { type Ignored, misplacedProtection } from './protections.ts';
 import { serfSettingAdvice } from './serf-settings.ts';
@@ -163,10 +163,6 @@ function isGroup(name: string): boolean {
 function isRead(path: string): boolean {
 	const parts = path.split(/[.[]/, NAME_PARTS_MAX);
 	return path === '' || isGroup(path) || parts.some((_, i) => optionOf(parts.slice(0, i + 1).join('.')));
-}
-
-function isMapping(value: unknown): value is Readonly<Record<string, unknown>> {
-	return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 /** An empty string means unset, because Helm renders unset values that way. */

@@ -1,7 +1,7 @@
 // Parses the JSON body of an action and checks its keys and values.
 
 import { jsonSizeProblem, parseRfc3339, textStart } from '../../base/index.ts';
-import { FlightError } from './error.ts';
+import { invalid } from './error.ts';
 
 export type Body = Readonly<Record<string, unknown>>;
 
@@ -130,8 +130,4 @@ function describe(value: unknown): string {
 
 function shorten(value: string): string {
 	return value.length > 60 ? `${textStart(value, 60)}…` : value;
-}
-
-function invalid(message: string, cause?: unknown): FlightError {
-	return new FlightError('INVALID_ARGUMENT', message, cause === undefined ? undefined : { cause });
 }

@@ -15,6 +15,7 @@ export type {
 export {
 	FlightError,
 	type FlightErrorCode,
+	invalid,
 	STATUS_NAMES,
 	TLS_TROUBLES,
 	type TlsTrouble,

@@ -1,7 +1,7 @@
 // Request and response of the action MeshKeys, which lists and changes the keys of a node.
 
 import type { Body } from './body.ts';
-import { FlightError } from './error.ts';
+import { invalid } from './error.ts';
 
 const OPERATIONS = ['list', 'install', 'use', 'remove'] as const;
 export type KeyOperation = (typeof OPERATIONS)[number];
@@ -55,8 +55,4 @@ function secret(body: Body, name: 'key' | 'sealed'): string | undefined {
 	if (value === undefined) return undefined;
 	if (typeof value === 'string' && value !== '' && Buffer.byteLength(value) <= MAX_TEXT_BYTES) return value;
 	throw invalid(`body.${name}: must be a text of 1 to ${MAX_TEXT_BYTES} bytes (the value is not shown)`);
-}
-
-function invalid(message: string): FlightError {
-	return new FlightError('INVALID_ARGUMENT', message);
 }

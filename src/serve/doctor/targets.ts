@@ -2,7 +2,7 @@
 
 import { randomInt } from 'node:crypto';
 import { type Address, formatAddress } from '../../base/index.ts';
-import type { DiscoveryHealth } from '../../discovery/index.ts';
+import { type DiscoveryHealth, distinct } from '../../discovery/index.ts';
 import { isBehindCut, type StatusSource } from '../../status/index.ts';
 import { isLive, type Member } from '../../swim/index.ts';
 
@@ -74,8 +74,4 @@ export function sample<T>(all: readonly T[], max: number, random: RandomInt = ra
 	const chosen: T[] = [];
 	while (chosen.length < max && left.length > 0) chosen.push(...left.splice(random(left.length), 1));
 	return chosen;
-}
-
-function distinct(addresses: readonly Address[]): Address[] {
-	return [...new Map(addresses.map((address) => [formatAddress(address), address])).values()];
 }

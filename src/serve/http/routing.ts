@@ -2,7 +2,7 @@
 
 import type { Context } from 'hono';
 import { textStart } from '../../base/index.ts';
-import { FlightError, groupRequest, routes } from '../actions/index.ts';
+import { FlightError, groupRequest, invalid, routes } from '../actions/index.ts';
 import { errorResponse } from './actions.ts';
 import type { HttpViews } from './views.ts';
 
@@ -59,14 +59,10 @@ function checkEncoding(search: string): void {
 	try {
 		decodeURIComponent(search);
 	} catch (cause) {
-		throw invalid(`the query ${quote(search)} is not percent-encoded UTF-8`, { cause });
+		throw invalid(`the query ${quote(search)} is not percent-encoded UTF-8`, cause);
 	}
 }
 
 function quote(text: string): string {
 	return JSON.stringify(textStart(text, 40));
-}
-
-function invalid(message: string, options?: ErrorOptions): FlightError {
-	return new FlightError('INVALID_ARGUMENT', message, options);
 }
