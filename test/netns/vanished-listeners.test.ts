@@ -91,6 +91,7 @@ describeInNamespaces('listeners of a quiet topic', () => {
 	it('get the next event after an outage of their network, also if a stream is rejected meanwhile', async () => {
 		const { network, lost, healthy, listen, publish, connections } = await startAgent('http');
 		const { running, accepted } = await listen(lost, 16);
+		await until('the agent has no unacknowledged data', async () => !(await connections()).includes('timer:(on'));
 
 		await network.setLink(lost, 'down');
 		expect([accepted, (await listen(healthy, 1)).accepted]).toEqual([16, 0]);
