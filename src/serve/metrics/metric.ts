@@ -49,15 +49,22 @@ export type Metric =
 	| (Named & { readonly type: 'counter' | 'gauge'; read(observed: Observed): readonly Sample[] })
 	| (Named & { readonly type: 'histogram'; read(observed: Observed): Distribution });
 
+/** A counter with a single series. */
+export function counter(name: string, help: string, value: (observed: Observed) => number): Metric {
+	return { name, type: 'counter', help, labels: [], read: (observed) => one(value(observed)) };
+}
+
+/** A gauge with a single series. */
+export function gauge(name: string, help: string, value: (observed: Observed) => number): Metric {
+	return { name, type: 'gauge', help, labels: [], read: (observed) => one(value(observed)) };
+}
+
 export function one(value: number): readonly Sample[] {
 	return [{ labels: {}, value }];
 }
 
 export function bothWays(sent: number, received: number): readonly Sample[] {
-	return [
-		{ labels: { direction: 'sent' }, value: sent },
-		{ labels: { direction: 'received' }, value: received },
-	];
+	return each('direction', { sent, received });
 }
 
 /** One series per key of a record. */

@@ -1,7 +1,7 @@
 // Metrics of failure detection: pings, probes, round trips, local health and stalls.
 
 import { PROPAGATION_BOUNDS_MS, RTT_BOUNDS_MS } from '../../swim/index.ts';
-import { bothWays, each, type Metric, one } from './metric.ts';
+import { bothWays, counter, each, gauge, type Metric } from './metric.ts';
 
 export const PROBE_METRICS: readonly Metric[] = [
 	{
@@ -11,13 +11,11 @@ export const PROBE_METRICS: readonly Metric[] = [
 		labels: ['direction'],
 		read: ({ status: { counters } }) => bothWays(counters.pingsSent, counters.pingsReceived),
 	},
-	{
-		name: 'gossip_probes_total',
-		type: 'counter',
-		help: 'Probes started by this node; it probes one member per protocol period.',
-		labels: [],
-		read: ({ status }) => one(status.counters.probes),
-	},
+	counter(
+		'gossip_probes_total',
+		'Probes started by this node; it probes one member per protocol period.',
+		({ status }) => status.counters.probes,
+	),
 	{
 		name: 'gossip_probe_answers_total',
 		type: 'counter',
@@ -47,34 +45,26 @@ export const PROBE_METRICS: readonly Metric[] = [
 			sum: status.counters.propagation.sumMs / 1_000,
 		}),
 	},
-	{
-		name: 'gossip_health_score',
-		type: 'gauge',
-		help: 'Local health score of this node (Lifeguard): 0 is best, a high score means that this node itself is slow.',
-		labels: [],
-		read: ({ status }) => one(status.health),
-	},
-	{
-		name: 'gossip_probes_busy_total',
-		type: 'counter',
-		help: 'Probes that waited longer because the member had accepted their TCP connection.',
-		labels: [],
-		read: ({ status }) => one(status.counters.busyProbes),
-	},
-	{
-		name: 'gossip_connections_lost_total',
-		type: 'counter',
-		help: 'Idle TCP connections that a crash or a proxy closed. Each starts a probe.',
-		labels: [],
-		read: ({ status }) => one(status.counters.connectionsLost),
-	},
-	{
-		name: 'gossip_stalls_total',
-		type: 'counter',
-		help: 'Stalls of this process that were too long to trust its failure detection.',
-		labels: [],
-		read: ({ status }) => one(status.counters.stalls),
-	},
+	gauge(
+		'gossip_health_score',
+		'Local health score of this node (Lifeguard): 0 is best, a high score means that this node itself is slow.',
+		({ status }) => status.health,
+	),
+	counter(
+		'gossip_probes_busy_total',
+		'Probes that waited longer because the member had accepted their TCP connection.',
+		({ status }) => status.counters.busyProbes,
+	),
+	counter(
+		'gossip_connections_lost_total',
+		'Idle TCP connections that a crash or a proxy closed. Each starts a probe.',
+		({ status }) => status.counters.connectionsLost,
+	),
+	counter(
+		'gossip_stalls_total',
+		'Stalls of this process that were too long to trust its failure detection.',
+		({ status }) => status.counters.stalls,
+	),
 	{
 		name: 'gossip_event_loop_delay_seconds',
 		type: 'gauge',

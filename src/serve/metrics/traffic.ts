@@ -1,7 +1,7 @@
 // Metrics of the network traffic: packets, streams, gossip, state transfers and rejected input.
 
 import type { RejectCode, TrafficCounters } from '../../swim/index.ts';
-import { bothWays, each, type Metric, type Observed, one, type Sample } from './metric.ts';
+import { bothWays, counter, each, gauge, type Metric, type Observed, type Sample } from './metric.ts';
 
 // A record, so that the compiler reports missing codes.
 const REJECT_CODES: Readonly<Record<RejectCode, true>> = {
@@ -55,10 +55,8 @@ export const TRAFFIC_METRICS: readonly Metric[] = [
 		type: 'counter',
 		help: 'TCP connections opened and accepted by this node.',
 		labels: ['direction'],
-		read: ({ status: { counters } }) => [
-			{ labels: { direction: 'opened' }, value: counters.streamsOpened },
-			{ labels: { direction: 'accepted' }, value: counters.streamsAccepted },
-		],
+		read: ({ status: { counters } }) =>
+			each('direction', { opened: counters.streamsOpened, accepted: counters.streamsAccepted }),
 	},
 	{
 		name: 'gossip_stream_bytes_total',
@@ -72,59 +70,44 @@ export const TRAFFIC_METRICS: readonly Metric[] = [
 		type: 'counter',
 		help: 'Member updates sent in packets, including repeated ones.',
 		labels: ['transmission'],
-		read: ({ status: { counters } }) => [
-			{ labels: { transmission: 'first' }, value: counters.updatesSent },
-			{ labels: { transmission: 'again' }, value: counters.updatesResent },
-		],
+		read: ({ status: { counters } }) =>
+			each('transmission', { first: counters.updatesSent, again: counters.updatesResent }),
 	},
 	{
 		name: 'gossip_queue_depth',
 		type: 'gauge',
 		help: 'Queued member updates and application messages that are still being gossiped.',
 		labels: ['queue'],
-		read: ({ status: { sizes } }) => [
-			{ labels: { queue: 'updates' }, value: sizes.updates },
-			{ labels: { queue: 'user' }, value: sizes.userBroadcasts },
-		],
+		read: ({ status: { sizes } }) => each('queue', { updates: sizes.updates, user: sizes.userBroadcasts }),
 	},
-	{
-		name: 'gossip_queue_oldest_seconds',
-		type: 'gauge',
-		help: 'Age of the oldest member update that is still being gossiped.',
-		labels: [],
-		read: ({ status }) => one(status.oldestUpdateMs / 1_000),
-	},
-	{
-		name: 'gossip_digests_compared_total',
-		type: 'counter',
-		help: 'View digests of other members that this node compared with its own.',
-		labels: [],
-		read: ({ status }) => one(status.counters.digestsCompared),
-	},
-	{
-		name: 'gossip_digest_mismatches_total',
-		type: 'counter',
-		help: 'View digests of other members that differed. Short differences are normal while updates spread.',
-		labels: [],
-		read: ({ status }) => one(status.counters.digestMismatches),
-	},
+	gauge(
+		'gossip_queue_oldest_seconds',
+		'Age of the oldest member update that is still being gossiped.',
+		({ status }) => status.oldestUpdateMs / 1_000,
+	),
+	counter(
+		'gossip_digests_compared_total',
+		'View digests of other members that this node compared with its own.',
+		({ status }) => status.counters.digestsCompared,
+	),
+	counter(
+		'gossip_digest_mismatches_total',
+		'View digests of other members that differed. Short differences are normal while updates spread.',
+		({ status }) => status.counters.digestMismatches,
+	),
 	{
 		name: 'gossip_syncs_total',
 		type: 'counter',
 		help: 'State transfers over UDP, started and completed by this node.',
 		labels: ['step'],
-		read: ({ status: { counters } }) => [
-			{ labels: { step: 'started' }, value: counters.syncsStarted },
-			{ labels: { step: 'completed' }, value: counters.syncsCompleted },
-		],
+		read: ({ status: { counters } }) =>
+			each('step', { started: counters.syncsStarted, completed: counters.syncsCompleted }),
 	},
-	{
-		name: 'gossip_push_pulls_total',
-		type: 'counter',
-		help: 'Push/pull state exchanges over TCP, as in memberlist.',
-		labels: [],
-		read: ({ status }) => one(status.counters.pushPulls),
-	},
+	counter(
+		'gossip_push_pulls_total',
+		'Push/pull state exchanges over TCP, as in memberlist.',
+		({ status }) => status.counters.pushPulls,
+	),
 	{
 		name: 'gossip_messages_total',
 		type: 'counter',
@@ -136,63 +119,43 @@ export const TRAFFIC_METRICS: readonly Metric[] = [
 				value: counters.messages[result],
 			})),
 	},
-	{
-		name: 'gossip_messages_sent_total',
-		type: 'counter',
-		help: 'Messages sent to other members, once per recipient: delivered, lost or still queued.',
-		labels: [],
-		read: ({ status: { counters, sizes } }) =>
-			one(counters.messages.delivered + counters.messages.lost + (sizes.queuedMessages ?? 0)),
-	},
-	{
-		name: 'gossip_messages_queued',
-		type: 'gauge',
-		help: 'Messages that wait for an acknowledgement, once per recipient.',
-		labels: [],
-		read: ({ status }) => one(status.sizes.queuedMessages ?? 0),
-	},
-	{
-		name: 'gossip_messages_queued_bytes',
-		type: 'gauge',
-		help: 'Memory of the messages that wait for an acknowledgement.',
-		labels: [],
-		read: ({ status }) => one(status.sizes.queuedBytes ?? 0),
-	},
-	{
-		name: 'gossip_messages_missed_total',
-		type: 'counter',
-		help: 'One-way messages that this node is known to have missed.',
-		labels: [],
-		read: ({ status }) => one(status.messages?.missed ?? 0),
-	},
-	{
-		name: 'gossip_messages_last_loss_timestamp_seconds',
-		type: 'gauge',
-		help: 'When this node last dropped or missed a message; 0 if never. A member that leaves or restarts causes no loss.',
-		labels: [],
-		read: ({ status: { messages, wallMs } }) => one(messages?.lastLoss ? wallMs(messages.lastLoss.at) / 1_000 : 0),
-	},
-	{
-		name: 'gossip_requests_refused_total',
-		type: 'counter',
-		help: 'Requests that this node has refused with MESH_BUSY, because their handler was overloaded or full.',
-		labels: [],
-		read: ({ status }) => one(status.messages?.refused ?? 0),
-	},
-	{
-		name: 'gossip_stalled_topics',
-		type: 'gauge',
-		help: 'Topics whose messages this node drops, because their subscribers or handlers do not finish.',
-		labels: [],
-		read: ({ status }) => one(status.messages?.stalledTopics.length ?? 0),
-	},
-	{
-		name: 'gossip_links',
-		type: 'gauge',
-		help: 'Long-lived TCP connections that carry messages.',
-		labels: [],
-		read: ({ status }) => one(status.sizes.links ?? 0),
-	},
+	counter(
+		'gossip_messages_sent_total',
+		'Messages sent to other members, once per recipient: delivered, lost or still queued.',
+		({ status: { counters, sizes } }) =>
+			counters.messages.delivered + counters.messages.lost + (sizes.queuedMessages ?? 0),
+	),
+	gauge(
+		'gossip_messages_queued',
+		'Messages that wait for an acknowledgement, once per recipient.',
+		({ status }) => status.sizes.queuedMessages ?? 0,
+	),
+	gauge(
+		'gossip_messages_queued_bytes',
+		'Memory of the messages that wait for an acknowledgement.',
+		({ status }) => status.sizes.queuedBytes ?? 0,
+	),
+	counter(
+		'gossip_messages_missed_total',
+		'One-way messages that this node is known to have missed.',
+		({ status }) => status.messages?.missed ?? 0,
+	),
+	gauge(
+		'gossip_messages_last_loss_timestamp_seconds',
+		'When this node last dropped or missed a message; 0 if never. A member that leaves or restarts causes no loss.',
+		({ status: { messages, wallMs } }) => (messages?.lastLoss ? wallMs(messages.lastLoss.at) / 1_000 : 0),
+	),
+	counter(
+		'gossip_requests_refused_total',
+		'Requests that this node has refused with MESH_BUSY, because their handler was overloaded or full.',
+		({ status }) => status.messages?.refused ?? 0,
+	),
+	gauge(
+		'gossip_stalled_topics',
+		'Topics whose messages this node drops, because their subscribers or handlers do not finish.',
+		({ status }) => status.messages?.stalledTopics.length ?? 0,
+	),
+	gauge('gossip_links', 'Long-lived TCP connections that carry messages.', ({ status }) => status.sizes.links ?? 0),
 	{
 		name: 'gossip_event_handlers_total',
 		type: 'counter',
