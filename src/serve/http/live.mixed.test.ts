@@ -3,7 +3,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { slowIt } from '../../../test/support/slow.ts';
 import { type TestSource, testFacts, testMember, testSource } from '../../../test/support/status-source.ts';
-import { fold, type LiveDelta, type LiveSnapshot } from '../../status/index.ts';
+import { fold, type LiveDelta, type LiveSnapshot, LiveView } from '../../status/index.ts';
 import { LiveHub, MAX_VIEWERS } from './live.ts';
 
 interface Sent {
@@ -90,14 +90,17 @@ function suspect(name: string): void {
 
 describe('LiveHub', () => {
 	it('has no timer and does no work without viewers', async () => {
+		using looks = vi.spyOn(LiveView.prototype, 'refresh');
+		using serialisations = vi.spyOn(JSON, 'stringify');
+		const work = (): number[] => [looks, serialisations].map(({ mock }) => mock.calls.length);
 		pass(10_000);
-		expect([vi.getTimerCount(), hub.work]).toEqual([0, { looks: 0, serialisations: 0 }]);
+		expect([vi.getTimerCount(), work()]).toEqual([0, [0, 0]]);
 		const viewers = [open(), open()];
 		expect([vi.getTimerCount(), hub.viewers]).toEqual([1, 2]);
 		for (const viewer of viewers) await viewer.leave();
-		const { ...work } = hub.work;
+		const before = work();
 		pass(10_000);
-		expect([vi.getTimerCount(), hub.viewers, hub.work]).toEqual([0, 0, work]);
+		expect([vi.getTimerCount(), hub.viewers, work()]).toEqual([0, 0, before]);
 	});
 
 	it('sends a snapshot, then deltas that add up to the current snapshot', async () => {
@@ -161,10 +164,10 @@ describe('LiveHub', () => {
 	it('serialises a delta once for all viewers at the same cursor', async () => {
 		const viewers = Array.from({ length: 8 }, () => open());
 		for (const viewer of viewers) await viewer.look();
-		const before = hub.work.serialisations;
+		using stringify = vi.spyOn(JSON, 'stringify');
 		suspect('b');
 		pass(250);
-		expect(hub.work.serialisations).toBe(before + 1);
+		expect(stringify.mock.calls.filter(([value]) => value?.seq !== undefined)).toHaveLength(1);
 		for (const viewer of viewers) expect(await viewer.look()).toHaveLength(1);
 	});
 

@@ -22,14 +22,7 @@ interface Viewer {
 	stuckSince: number | undefined;
 }
 
-/** Statistics about the live stream. */
-export interface LiveWork {
-	looks: number;
-	serialisations: number;
-}
-
 export class LiveHub {
-	readonly work: LiveWork = { looks: 0, serialisations: 0 };
 	readonly #at: { readonly source: StatusSource };
 	readonly #about: LiveAbout;
 	#source: StatusSource;
@@ -96,7 +89,7 @@ export class LiveHub {
 		const before = lastEventId === undefined ? undefined : cursorOf(lastEventId);
 		const viewer: Viewer = { controller, cursor: now, stuckSince: undefined };
 		this.#viewers.add(viewer);
-		controller.enqueue(encode(`retry: ${RETRY_MS}\n\n`));
+		controller.enqueue(Buffer.from(`retry: ${RETRY_MS}\n\n`));
 		controller.enqueue(this.#textFor(before, now) ?? this.#beat());
 		return viewer;
 	}
@@ -139,7 +132,6 @@ export class LiveHub {
 
 	/** Reads the state once per turn of the event loop for all requests. */
 	#look(): LiveCursor {
-		this.work.looks++;
 		this.#texts.clear();
 		const { source } = this.#at;
 		if (source !== this.#source) {
@@ -166,9 +158,8 @@ export class LiveHub {
 	}
 
 	#write(event: string, document: unknown, cursor?: LiveCursor): Uint8Array {
-		this.work.serialisations++;
 		const id = cursor ? `id: ${idOf(cursor)}\n` : '';
-		return encode(`event: ${event}\n${id}data: ${JSON.stringify(document)}\n\n`);
+		return Buffer.from(`event: ${event}\n${id}data: ${JSON.stringify(document)}\n\n`);
 	}
 }
 
@@ -181,8 +172,4 @@ function cursorOf(id: string): LiveCursor | undefined {
 	const [, seq, version, second, life] = /^(\d{1,15})\.(\d{1,15})\.(-?\d{1,15})\.([0-9a-z_]{1,24})$/.exec(id) ?? [];
 	if (life === undefined) return undefined;
 	return { seq: Number(seq), version: Number(version), second: Number(second), life };
-}
-
-function encode(text: string): Uint8Array {
-	return Buffer.from(text);
 }

@@ -129,10 +129,6 @@ describe('createMetrics', () => {
 		source.emit(event);
 		source.emit(event);
 		expect((await metrics.page()).split('\n')).toContain('gossip_ring_fingerprint_changes_total 1');
-		metrics.close();
-		fingerprint = 'ffffffffffffffff';
-		source.emit(event);
-		expect((await metrics.page()).split('\n')).toContain('gossip_ring_fingerprint_changes_total 1');
 	});
 
 	it('reports discovery health and event loop delay', async () => {

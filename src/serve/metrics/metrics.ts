@@ -12,8 +12,6 @@ export interface Metrics {
 	readonly observed: Observed;
 	/** The metrics in the Prometheus text format 0.0.4. */
 	page(): string;
-	/** Stops listening to the node. */
-	close(): void;
 }
 
 export interface MetricsOptions {
@@ -55,7 +53,6 @@ export function createMetrics(
 			const scrape = forScrape(observed);
 			return `${METRICS.map((metric) => textOf(metric, scrape)).join('\n\n')}\n`;
 		},
-		close: ring.close,
 	};
 }
 
@@ -65,10 +62,10 @@ export function forScrape(observed: Observed): Observed {
 }
 
 /** Counts changes by comparing the fingerprint after each event, because the ring keeps no history. */
-function fingerprintChanges(status: StatusSource): { readonly count: number; close(): void } {
+function fingerprintChanges(status: StatusSource): { readonly count: number } {
 	let last = status.ring.fingerprint;
-	const changes = { count: 0, close: (): void => undefined };
-	changes.close = status.onEvent(() => {
+	const changes = { count: 0 };
+	status.onEvent(() => {
 		if (status.ring.fingerprint === last) return;
 		last = status.ring.fingerprint;
 		changes.count++;
