@@ -1,6 +1,7 @@
 // `--open`: serves the dashboard with a replayed recording until Ctrl-C.
 
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { createHttpServer } from '../../src/serve/http/index.ts';
 import { DASHBOARD, VERSION } from '../../src/serve/process/index.ts';
 import type { Terminal } from '../cli/terminal.ts';
@@ -31,7 +32,7 @@ export async function openPlayback(playable: Playable, options: OpenOptions): Pr
 		else terminal.out(`dashboard  ${url}`);
 		terminal.note(`${playable.title}. Press Ctrl-C to stop.`);
 		if (terminal.isTTY) openBrowser(url, env);
-		await Promise.race([transport.done, aborted(stop)]);
+		await Promise.race([transport.done, stop.aborted || once(stop, 'abort')]);
 	} finally {
 		await transport.close();
 	}
@@ -63,9 +64,4 @@ function openBrowser(url: string, env: OpenOptions['env']): void {
 	const child = spawn(opener, [url], { stdio: 'ignore', detached: true });
 	child.on('error', () => undefined); // No program to open a browser; the address is printed anyway.
 	child.unref();
-}
-
-function aborted(signal: AbortSignal): Promise<void> {
-	if (signal.aborted) return Promise.resolve();
-	return new Promise((resolve) => signal.addEventListener('abort', () => resolve(), { once: true }));
 }

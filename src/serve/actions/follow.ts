@@ -1,5 +1,6 @@
 // Streams the event log to a viewer in pages. Each page is read from the log, so nothing is queued per viewer.
 
+import { setTimeout as delay } from 'node:timers/promises';
 import { type EventPage, eventPage, type StatusSource } from '../../status/index.ts';
 
 export interface EventsObject extends EventPage {
@@ -18,14 +19,19 @@ export async function* eventPages(
 	{ since, follow, stop }: { readonly since: number; readonly follow: boolean; readonly stop: AbortSignal },
 ): AsyncGenerator<EventsObject> {
 	const self = source.self.name;
-	const waiter = follow ? new EventWaiter(source, stop) : undefined;
+	// Aborted by the first event since the last wait, and by `stop`. The reason saves creating an error for each event.
+	let news = new AbortController();
+	const wake = (): void => news.abort(true);
+	const unsubscribe = follow ? source.onEvent(wake) : undefined;
+	stop.addEventListener('abort', wake);
 	try {
 		let page = eventPage(source, since);
 		yield { self, ...page };
 		let sentAt = performance.now();
-		while (waiter && !stop.aborted) {
-			await waiter.next(BEAT_MS);
-			await waiter.pause(GATHER_MS);
+		while (follow && !stop.aborted) {
+			await pause(BEAT_MS, news.signal);
+			news = new AbortController();
+			await pause(GATHER_MS, stop);
 			page = eventPage(source, page.last);
 			const beat = !stop.aborted && performance.now() - sentAt >= BEAT_MS;
 			if (page.events.length === 0 && !page.missed && !beat) continue;
@@ -33,51 +39,12 @@ export async function* eventPages(
 			sentAt = performance.now();
 		}
 	} finally {
-		waiter?.close();
+		unsubscribe?.();
+		stop.removeEventListener('abort', wake);
 	}
 }
 
-/** Signals new events. All waits end when `stop` aborts. */
-class EventWaiter {
-	readonly close: () => void;
-	readonly #stop: AbortSignal;
-	#pending = false;
-	#wake: (() => void) | undefined;
-
-	constructor(source: StatusSource, stop: AbortSignal) {
-		this.#stop = stop;
-		this.close = source.onEvent(() => {
-			this.#pending = true;
-			this.#wake?.();
-		});
-	}
-
-	/** Waits for an event since the last call, but no longer than this time. */
-	async next(maxMs: number): Promise<void> {
-		if (!this.#pending) {
-			await this.#wait(maxMs, (wake) => {
-				this.#wake = wake;
-			});
-		}
-		this.#wake = undefined;
-		this.#pending = false;
-	}
-
-	pause(ms: number): Promise<void> {
-		return this.#wait(ms, () => undefined);
-	}
-
-	#wait(ms: number, wakeBy: (wake: () => void) => void): Promise<void> {
-		if (this.#stop.aborted) return Promise.resolve();
-		return new Promise((resolve) => {
-			const end = (): void => {
-				clearTimeout(timer);
-				this.#stop.removeEventListener('abort', end);
-				resolve();
-			};
-			const timer = setTimeout(end, ms);
-			this.#stop.addEventListener('abort', end);
-			wakeBy(end);
-		});
-	}
+/** Ends early if the signal aborts. */
+function pause(ms: number, signal: AbortSignal): Promise<void> {
+	return delay(ms, undefined, { signal }).catch(() => undefined);
 }

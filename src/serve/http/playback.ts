@@ -46,13 +46,9 @@ async function applyCommand(context: Context, playback: PlaybackDoor): Promise<R
 }
 
 async function commandOf(context: Context): Promise<PlaybackCommand | undefined> {
-	let value: unknown;
-	try {
-		value = JSON.parse(await context.req.text());
-	} catch (error) {
-		if (error instanceof SyntaxError) return undefined;
-		throw error;
-	}
+	const value: unknown = await context.req.json().catch((error: unknown) => {
+		if (!(error instanceof SyntaxError)) throw error;
+	});
 	const isObject = typeof value === 'object' && value !== null && !Array.isArray(value);
 	return isObject ? (value as PlaybackCommand) : undefined;
 }
