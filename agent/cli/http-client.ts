@@ -8,9 +8,9 @@ import {
 	type ClientTls,
 	dialing,
 	endpointOf,
-	expectedName,
 	type FlightClient,
 	portOf,
+	tlsOptions,
 	withTlsTrouble,
 } from '../../src/serve/flight/index.ts';
 import type { ServiceUrl } from './service-url.ts';
@@ -33,15 +33,11 @@ export class HttpClient implements Pick<FlightClient, 'call' | 'follow'> {
 	}
 
 	async call(type: string, body: object | undefined, options: CallOptions): Promise<unknown> {
-		for await (const answer of this.#answers(type, body, options)) return answer;
+		for await (const answer of this.follow(type, body, options)) return answer;
 		throw new FlightError('INTERNAL', `${type}: no answer`);
 	}
 
-	follow(type: string, body: object | undefined, options: CallOptions): AsyncGenerator<unknown, void, undefined> {
-		return this.#answers(type, body, options);
-	}
-
-	async *#answers(type: string, body: object | undefined, options: CallOptions): AsyncGenerator<unknown, void> {
+	async *follow(type: string, body: object | undefined, options: CallOptions): AsyncGenerator<unknown, void> {
 		const { timeoutMs, signal } = options;
 		const ended = new AbortController();
 		const request = this.#request(type, body, options, ended.signal);
@@ -71,7 +67,6 @@ export class HttpClient implements Pick<FlightClient, 'call' | 'follow'> {
 	#request(type: string, body: object | undefined, { token, signal }: CallOptions, ended: AbortSignal): ClientRequest {
 		const url = new URL(`${this.#base.pathname.replace(/\/*$/, '/')}api/v1/actions/${type}`, this.#base);
 		if (body) url.searchParams.set('body', JSON.stringify(body));
-		const { ca, cert, key, serverName } = this.#tls;
 		const request = (url.protocol === 'https:' ? overHttps : overHttp)(url, {
 			hostname: endpointOf(this.#address).host,
 			headers: {
@@ -84,9 +79,7 @@ export class HttpClient implements Pick<FlightClient, 'call' | 'follow'> {
 			},
 			...dialing(portOf(url), ended),
 			...(signal && { signal }),
-			...(ca && { ca }),
-			...(cert && key && { cert, key }),
-			...expectedName(serverName),
+			...tlsOptions(this.#tls),
 		});
 		// Errors are reported through `once` and the response stream. Later ones can be ignored.
 		return request.on('error', () => undefined).end();
