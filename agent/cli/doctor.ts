@@ -69,13 +69,8 @@ async function askAgent(invocation: Invocation): Promise<DoctorReport> {
 function offlineHint(error: unknown): never {
 	if (!(error instanceof CliError) || error.code !== 'NO_AGENT') throw error;
 	const { message, code, why, hints, exitCode } = error;
-	throw new CliError(message, {
-		code,
-		cause: error,
-		exitCode,
-		...(why !== undefined && { why }),
-		hints: ['longbow-mesh doctor --offline        check why an agent cannot start', ...hints],
-	});
+	const offline = 'longbow-mesh doctor --offline        check why an agent cannot start';
+	throw new CliError(message, { code, cause: error, exitCode, why, hints: [offline, ...hints] });
 }
 
 async function examineHere(invocation: Invocation): Promise<DoctorReport> {

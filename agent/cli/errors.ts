@@ -18,7 +18,7 @@ export class CliError extends Error {
 		message: string,
 		options: ErrorOptions & {
 			readonly code: string;
-			readonly why?: string;
+			readonly why?: string | undefined;
 			readonly hints?: readonly string[];
 			readonly exitCode?: FailureCode;
 		},
@@ -38,6 +38,11 @@ export class CliError extends Error {
 /** An error for invalid usage, with exit code 2. */
 export function usageError(message: string, hint: string): CliError {
 	return new CliError(message, { code: 'USAGE', hints: [hint], exitCode: 2 });
+}
+
+/** The message of another error as the reason of a {@link CliError}. */
+export function sentence(text: string): string {
+	return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 }
 
 /** Whether a retry can help: no answer, a timeout, or too many clients. */

@@ -2,7 +2,7 @@
 
 import type { KeyOperation, KeysResult } from '../../src/serve/actions/index.ts';
 import type { AgentClient } from './client.ts';
-import { CliError } from './errors.ts';
+import { CliError, sentence } from './errors.ts';
 
 export const DONE: Readonly<Record<Exclude<KeyOperation, 'list'>, string>> = {
 	install: 'installed',
@@ -54,11 +54,7 @@ export async function asked(answer: Promise<KeysResult>): Promise<KeysResult> {
 			code: error.code,
 			cause: error,
 			hints,
-			...(error.why && { why: sentence(error.why) }),
+			why: error.why ? sentence(error.why) : undefined,
 		});
 	}
-}
-
-function sentence(text: string): string {
-	return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`;
 }

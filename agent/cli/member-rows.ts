@@ -38,16 +38,9 @@ export function memberRows(view: {
 }
 
 /** `22 alive, 1 suspect, 1 dead`; states without members are omitted. */
-export function stateCounts(members: readonly MemberObject[]): string {
-	const counts = STATE_NAMES.map(
-		(state, status) => [members.filter((member) => member.Status === status).length, state] as const,
-	);
-	return (
-		counts
-			.filter(([count]) => count > 0)
-			.map(([count, state]) => `${count} ${state}`)
-			.join(', ') || 'none'
-	);
+export function stateCounts(counts: Readonly<Record<MemberState, number>>): string {
+	const present = STATE_NAMES.filter((state) => counts[state] > 0);
+	return present.map((state) => `${counts[state]} ${state}`).join(', ') || 'none';
 }
 
 /** `4.33%`, `33.3%`, `100%`; `-` for zero. */

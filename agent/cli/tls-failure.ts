@@ -1,7 +1,7 @@
 // Errors for TLS settings that do not match those of the agent, each with a suggested fix.
 
 import type { FlightError, TlsTrouble } from '../../src/serve/actions/index.ts';
-import { CliError } from './errors.ts';
+import { CliError, sentence } from './errors.ts';
 
 const DOCS = 'docs/encryption.md#tls-on-the-status-api';
 const RENEW = 'renew the certificate of the agent (LONGBOW_META_TLS_CERT) and restart the agent';
@@ -27,11 +27,10 @@ const FIXES: Readonly<Record<TlsTrouble, readonly string[]>> = {
 };
 
 export function tlsFailure(error: FlightError, trouble: TlsTrouble, addr: string, command: string): CliError {
-	const text = `${error.message.charAt(0).toUpperCase()}${error.message.slice(1)}.`;
 	return new CliError(`no TLS connection to the agent at ${addr}`, {
 		code: 'TLS',
 		cause: error,
-		why: text,
+		why: sentence(error.message),
 		hints: FIXES[trouble].map((fix) => (fix.startsWith('--') ? `longbow-mesh ${command} ${fix}` : fix)),
 	});
 }

@@ -1,10 +1,10 @@
 // The `version` command: versions of this binary and of the running agent.
 
 import { VERSION } from '../../src/serve/process/index.ts';
-import type { InfoObject } from '../../src/status/index.ts';
 import { agentClient } from './client.ts';
 import type { Command, Invocation } from './command.ts';
-import { CliError, warn } from './errors.ts';
+import { warn } from './errors.ts';
+import { ownInfo } from './isolation.ts';
 import { printable } from './terminal.ts';
 
 /** Short, so that the command is fast without an agent. */
@@ -42,10 +42,6 @@ async function agentVersion(
 	invocation: Invocation,
 ): Promise<{ readonly addr: string; readonly version: string; readonly protocol: number } | undefined> {
 	const client = await agentClient({ ...invocation, options: { timeout: AGENT_TIMEOUT, ...invocation.options } });
-	const info = await client.call<InfoObject>('MeshInfo').catch((error: unknown) => {
-		if (error instanceof CliError) return undefined;
-		throw error;
-	});
-	const about = info?.node?.version;
+	const about = (await ownInfo(client))?.node?.version;
 	return about && { addr: client.addr, version: about.agent, protocol: about.protocol };
 }

@@ -1,11 +1,6 @@
 // A promise that is settled from outside (`Promise.withResolvers` needs Node 22).
 
-export interface Deferred<T> {
-	readonly promise: Promise<T>;
-	readonly resolve: (value: T) => void;
-}
-
-export function deferred<T>(): Deferred<T> {
+export function deferred<T>(): { readonly promise: Promise<T>; readonly resolve: (value: T) => void } {
 	let resolve: (value: T) => void = () => undefined;
 	const promise = new Promise<T>((settle) => {
 		resolve = settle;

@@ -87,21 +87,11 @@ async function authority(file: NamedFile): Promise<Buffer> {
 }
 
 function checkPair(certFile: NamedFile, cert: Buffer, keyFile: NamedFile, key: Buffer): void {
-	try {
-		createSecureContext({ cert });
-	} catch (error) {
-		throw unusable(certFile, `The file contains no valid PEM certificate (${(error as Error).message}).`, error);
-	}
+	check(certFile, 'The file contains no valid PEM certificate', () => createSecureContext({ cert }));
 	checkKey(keyFile, key);
-	try {
-		createSecureContext({ cert, key });
-	} catch (error) {
-		throw unusable(
-			keyFile,
-			`The file does not contain the private key of ${certFile.path} (${(error as Error).message}).`,
-			error,
-		);
-	}
+	check(keyFile, `The file does not contain the private key of ${certFile.path}`, () =>
+		createSecureContext({ cert, key }),
+	);
 }
 
 function checkKey(file: NamedFile, key: Buffer): void {
@@ -111,10 +101,15 @@ function checkKey(file: NamedFile, key: Buffer): void {
 			`${file.label}=<new file>`,
 		]);
 	}
+	check(file, 'The file contains no valid PEM private key', () => createPrivateKey(key));
+}
+
+/** @throws {CliError} with `problem` and the message of the error that `parse` throws. */
+function check(file: NamedFile, problem: string, parse: () => unknown): void {
 	try {
-		createPrivateKey(key);
+		parse();
 	} catch (error) {
-		throw unusable(file, `The file contains no valid PEM private key (${(error as Error).message}).`, error);
+		throw unusable(file, `${problem} (${(error as Error).message}).`, error);
 	}
 }
 

@@ -30,7 +30,7 @@ export async function portHolder(protocol: 'UDP' | 'TCP', port: number): Promise
 	for (const pid of await listed('/proc')) {
 		if (!/^\d+$/.test(pid)) continue;
 		for (const fd of await listed(`/proc/${pid}/fd`)) {
-			const inode = /^socket:\[(\d+)\]$/.exec((await link(`/proc/${pid}/fd/${fd}`)) ?? '')?.[1];
+			const inode = /^socket:\[(\d+)\]$/.exec(await readlink(`/proc/${pid}/fd/${fd}`).catch(() => ''))?.[1];
 			if (inode === undefined || !inodes.has(inode)) continue;
 			return { pid: Number(pid), command: (await text(`/proc/${pid}/comm`)).trim() };
 		}
@@ -58,10 +58,6 @@ async function inodesOf(protocol: 'UDP' | 'TCP', port: number): Promise<Set<stri
 // Ignores entries that disappear, are not readable, or do not exist on this system.
 async function listed(path: string): Promise<readonly string[]> {
 	return readdir(path).catch(() => []);
-}
-
-async function link(path: string): Promise<string | undefined> {
-	return readlink(path).catch(() => undefined);
 }
 
 async function text(path: string): Promise<string> {

@@ -9,6 +9,8 @@ import {
 	type LoadedConfig,
 	OPTION_NAMES,
 	OPTIONS,
+	type OptionName,
+	optionValue,
 	unknownVariables,
 } from '../../config/index.ts';
 import { validate } from '../../daemon/validate.ts';
@@ -58,9 +60,7 @@ export function badConfig(error: unknown): Finding {
 }
 
 function changedValues(config: AgentConfig): number {
-	const values = config as unknown as Record<string, unknown>;
-	return OPTION_NAMES.filter((name) => {
-		const value = name.split('.').reduce<unknown>((group, key) => (group as typeof values)[key], values);
-		return JSON.stringify(value) !== JSON.stringify(OPTIONS[name].default);
-	}).length;
+	const isChanged = (name: OptionName): boolean =>
+		JSON.stringify(optionValue(config, name)) !== JSON.stringify(OPTIONS[name].default);
+	return OPTION_NAMES.filter(isChanged).length;
 }
