@@ -5,7 +5,7 @@ import type { LiveSnapshot } from '../../src/status/index.ts';
 import { ageText } from '../cli/member-rows.ts';
 import { gridLines, headerRow, inOrder, memberRow, rowLayout, STATE_COLUMNS, stateOf } from './members.ts';
 import { eventLines, panelLines } from './panels.ts';
-import { chosen, type MonitorState, nodeTime, shown } from './state.ts';
+import { type MonitorState, nodeTime, selectedIndex, shown } from './state.ts';
 import { cutLine, fitted, type Line, line, painted, piece, spread, stateWord } from './text.ts';
 import { verdictLines } from './verdict.ts';
 
@@ -106,18 +106,13 @@ function selectable(
 	layout: ReturnType<typeof rowLayout>,
 	{ columns, rows, now }: Size & { readonly now: number },
 ): Line[] {
-	const at = Math.max(
-		0,
-		all.findIndex(({ ID }) => ID === chosen(state)?.ID),
-	);
+	const at = selectedIndex(state, all);
 	const fits = all.length <= rows ? rows : Math.max(1, rows - 1);
 	const first = Math.max(0, Math.min(at - fits + 1, all.length - fits));
 	const time = { now: nodeTime(state, now), self: snapshot.node.name };
 	const lines = all.slice(first, first + fits).map((member, i) => {
 		const row = memberRow(member, layout, time);
-		return first + i === at
-			? painted([piece(' > '), ...row.slice(0, 0), ...withoutMargin(row)], 'reverse', columns)
-			: row;
+		return first + i === at ? painted([piece(' > '), ...withoutMargin(row)], 'reverse', columns) : row;
 	});
 	const more = all.length - fits;
 	return more > 0 ? [...lines, line(`   …  ${more} more`)] : lines;
@@ -156,10 +151,7 @@ function narrowFrame(
 		return [head, summary, ...filled(text, room + 1), line(' Esc back  ? keys  q')];
 	}
 	const all = inOrder(snapshot.members, state.find);
-	const at = Math.max(
-		0,
-		all.findIndex(({ ID }) => ID === chosen(state)?.ID),
-	);
+	const at = selectedIndex(state, all);
 	const first = Math.max(0, Math.min(at - room + 1, all.length - room));
 	const widest = Math.max(...all.map(({ ID }) => [...ID].length));
 	const name = Math.max(1, Math.min(widest, columns - 3 - 2 - STATE_COLUMNS));

@@ -4,6 +4,7 @@ import { rttText } from '../../src/base/index.ts';
 import { type LiveMember, MARKS, markRttMs } from '../../src/status/index.ts';
 import { type MemberState, STATE_NAMES } from '../../src/swim/index.ts';
 import { ageText, percent, RANK } from '../cli/member-rows.ts';
+import { STATE_PAINT } from '../cli/terminal.ts';
 import { countdown, fitted, type Line, type Piece, piece, right, stateWord } from './text.ts';
 
 export const STATE_COLUMNS = 9;
@@ -93,7 +94,6 @@ export function probeLine(probes: string): string {
 }
 
 const GRID_MARKS: Readonly<Record<MemberState, string>> = { alive: '·', suspect: '?', dead: 'x', left: '-' };
-const GRID_PAINT = { alive: undefined, suspect: 'boldYellow', dead: 'boldRed', left: 'dim' } as const;
 
 /** One mark per member. If they do not fit, several members share a mark that shows the worst state. */
 export function gridLines(
@@ -117,7 +117,7 @@ export function gridLines(
 function markLine(marks: readonly MemberState[]): Line {
 	const pieces: { text: string; paint: Piece['paint'] }[] = [{ text: ' ', paint: undefined }];
 	for (const state of marks) {
-		const paint = GRID_PAINT[state];
+		const paint = STATE_PAINT[state].word;
 		const last = pieces.at(-1) as { text: string; paint: Piece['paint'] };
 		if (last.paint === paint) last.text += GRID_MARKS[state];
 		else pieces.push({ text: GRID_MARKS[state], paint });

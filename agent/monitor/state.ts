@@ -131,10 +131,7 @@ function moved(state: MonitorState, key: string): MonitorState {
 	if (step === undefined) return state;
 	if (state.panel !== 'members') return { ...state, scroll: Math.max(0, state.scroll + step) };
 	const rows = inOrder(shown(state).members, state.find);
-	const at = Math.max(
-		0,
-		rows.findIndex(({ ID }) => ID === state.selected),
-	);
+	const at = selectedIndex(state, rows);
 	const to = rows[Math.min(rows.length - 1, Math.max(0, at + step))];
 	return { ...state, selected: to?.ID };
 }
@@ -142,5 +139,11 @@ function moved(state: MonitorState, key: string): MonitorState {
 /** The selected member. */
 export function chosen(state: MonitorState): LiveSnapshot['members'][number] | undefined {
 	const rows = inOrder(shown(state).members, state.find);
-	return rows.find(({ ID }) => ID === state.selected) ?? rows[0];
+	return rows[selectedIndex(state, rows)];
+}
+
+/** The first row if the selected member is not among them. */
+export function selectedIndex({ selected }: MonitorState, rows: LiveSnapshot['members']): number {
+	const at = rows.findIndex(({ ID }) => ID === selected);
+	return Math.max(0, at);
 }

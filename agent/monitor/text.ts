@@ -21,11 +21,7 @@ export function line(...texts: readonly string[]): Line {
 
 /** `◐ suspect`, padded to a width. */
 export function stateWord(state: MemberState, columns: number): Piece[] {
-	const { glyph, word } = STATE_PAINT[state];
-	return [
-		{ text: GLYPHS[state], paint: glyph },
-		{ text: ` ${state}`.padEnd(columns - 1), paint: word },
-	];
+	return [stateGlyph(state), { text: ` ${state}`.padEnd(columns - 1), paint: STATE_PAINT[state].word }];
 }
 
 export function stateGlyph(state: MemberState): Piece {
