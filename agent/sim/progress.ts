@@ -35,19 +35,12 @@ export class Ticker {
 	}
 }
 
-/** Progress of a single run. */
-export class Progress {
-	readonly #ticker: Ticker;
-	readonly #startedAt: number = performance.now();
-
-	constructor(ticker: Ticker) {
-		this.#ticker = ticker;
-	}
-
-	/** `before`: the number of the run, if there are several. */
-	show(progress: SimProgress, before = ''): void {
-		if (this.#ticker.isDue) this.#ticker.show(before + progressLine(progress, performance.now() - this.#startedAt));
-	}
+/** Shows the progress of a run that starts now. `before`: the number of the run, if there are several. */
+export function showingProgress(ticker: Ticker, before = ''): (progress: SimProgress) => void {
+	const startedAt = performance.now();
+	return (progress) => {
+		if (ticker.isDue) ticker.show(before + progressLine(progress, performance.now() - startedAt));
+	};
 }
 
 /** `wallMs`: real time since the start of the run. */

@@ -7,11 +7,9 @@ import { type Column, tableLines } from '../cli/table.ts';
 import { applyNumbers, type SimRequest } from './flags.ts';
 import { jsonDocument } from './json.ts';
 import { type Measured, measure } from './measure.ts';
-import { Progress, Ticker } from './progress.ts';
+import { showingProgress, Ticker } from './progress.ts';
 import { INTERRUPTED, writeOutput } from './report-file.ts';
-import type { Sweep } from './values.ts';
-
-const HOUR_MS = 3_600_000;
+import { HOUR_MS, type Sweep } from './values.ts';
 
 /** Resolves to the exit code: 1 if any run broke an invariant. */
 export async function runSweep(
@@ -27,9 +25,8 @@ export async function runSweep(
 	const points: SweepPoint[] = [];
 	for (const value of sweep.values) {
 		const run = applyNumbers(request, { [sweep.flag]: value });
-		const progress = new Progress(ticker);
 		const before = `${sweep.flag} ${sweep.text(value)}  `;
-		const measured = await measure({ ...run, faults: faultsOf(run) }, stop, (now) => progress.show(now, before));
+		const measured = await measure({ ...run, faults: faultsOf(run) }, stop, showingProgress(ticker, before));
 		if (stop.aborted) break;
 		runs.push(measured);
 		points.push(pointOf(measured, value, sweep.text(value)));

@@ -101,24 +101,8 @@ export function list({ options }: Invocation, flag: string): readonly string[] {
 
 /** A command line with all flags that influence the run, and its seed. */
 export function commandLine(invocation: Invocation, seed: number): string {
-	const single = [
-		'nodes',
-		'for',
-		'weather',
-		'scenario',
-		'loss',
-		'duplication',
-		'rtt',
-		'jitter',
-		'region-rtt',
-		'pause',
-		'period',
-		'ack-timeout',
-		'suspicion-timeout',
-		'checks',
-		'hunt',
-		'sweep',
-	];
+	const { nodes: _, ...numbers } = NUMBERS;
+	const single = ['nodes', 'for', 'weather', 'scenario', ...Object.keys(numbers), 'checks', 'hunt', 'sweep'];
 	const words = single.flatMap((flag) => {
 		const value = text(invocation, flag);
 		return value === undefined ? [] : [`--${flag}`, shellWord(value)];
