@@ -55,20 +55,14 @@ export class DemoNode {
 	readonly ports: NodePorts;
 	/** End of the freeze, in `performance.now()` time. */
 	frozenUntil = 0;
-	readonly #tags: string;
-	readonly #peers: () => string;
-	readonly #binary: string;
-	readonly #listeners: NodeListeners;
+	readonly #options: DemoNodeOptions;
 	#child: ChildProcess | undefined;
 	#ending = false;
 
 	constructor(options: DemoNodeOptions) {
 		this.name = options.name;
 		this.ports = options.ports;
-		this.#tags = options.tags;
-		this.#peers = options.peers;
-		this.#binary = options.binary;
-		this.#listeners = options.listeners;
+		this.#options = options;
 	}
 
 	get pid(): number | undefined {
@@ -96,7 +90,7 @@ export class DemoNode {
 	async start(): Promise<void> {
 		if (this.#child) await once(this.#child, 'exit');
 		// The agent exits when the IPC channel closes, so it never outlives this process.
-		const child = fork(this.#binary, ['agent'], {
+		const child = fork(this.#options.binary, ['agent'], {
 			env: { ...process.env, ...this.#environment() },
 			execArgv: [],
 			stdio: ['ignore', 'pipe', 'pipe', 'ipc'],
@@ -114,12 +108,12 @@ export class DemoNode {
 			child.once('exit', () => {
 				this.#child = undefined;
 				reject(new Error(stderr.trim() || `${this.name} exited`));
-				this.#listeners.onExit(this, this.#ending, stderr.trim());
+				this.#options.listeners.onExit(this, this.#ending, stderr.trim());
 			});
 			createInterface({ input: child.stdout as NodeJS.ReadableStream }).on('line', (text) => {
 				const line = parseLine(text);
 				if (line?.event === 'ready') resolve();
-				if (line) this.#listeners.onLog(this, line);
+				if (line) this.#options.listeners.onLog(this, line);
 			});
 		});
 	}
@@ -178,8 +172,8 @@ export class DemoNode {
 			LONGBOW_LOG: 'json',
 			LONGBOW_GOSSIP_BIND_ADDR: '127.0.0.1',
 			LONGBOW_GOSSIP_PORT: String(this.ports.gossip),
-			LONGBOW_GOSSIP_STATIC_PEERS: this.#peers(),
-			LONGBOW_GOSSIP_TAGS: this.#tags,
+			LONGBOW_GOSSIP_STATIC_PEERS: this.#options.peers(),
+			LONGBOW_GOSSIP_TAGS: this.#options.tags,
 			LONGBOW_META_ADDR: `127.0.0.1:${this.ports.status}`,
 			LONGBOW_METRICS_ADDR: `127.0.0.1:${this.ports.metrics}`,
 			// Do not inherit the user's setting, which all members would share.

@@ -20,39 +20,33 @@ interface FaultsOptions {
 
 export class Faults {
 	readonly #cluster: Cluster;
-	readonly #weather: Weather;
-	readonly #history: readonly Fault[];
-	readonly #seed: number;
-	readonly #durationMs: number;
+	readonly #options: FaultsOptions;
 	readonly #seeds: { readonly address: Address }[] = [];
 	/** Leaves in progress, by command ID. */
 	readonly #leaving = new Map<number, SimHost>();
 	readonly #badLinks: (() => void)[] = [];
 
-	constructor(cluster: Cluster, { seed, durationMs, weather, history }: FaultsOptions) {
+	constructor(cluster: Cluster, options: FaultsOptions) {
 		this.#cluster = cluster;
-		this.#seed = seed;
-		this.#durationMs = durationMs;
-		this.#weather = weather;
-		this.#history = history;
+		this.#options = options;
 		cluster.observe({ settled: (_, id) => this.#left(id) });
 	}
 
 	/** Starts all hosts at once and schedules all faults. */
 	begin(): void {
-		const { nodes, badLinks, badLinkLoss, packetlessLinks, streamlessLinks, refusingLinks = 0 } = this.#weather;
-		this.#cluster.network.weather = this.#weather.link;
+		const { nodes, badLinks, badLinkLoss, packetlessLinks, streamlessLinks, refusingLinks = 0 } = this.#options.weather;
+		this.#cluster.network.weather = this.#options.weather.link;
 		this.#imposeOnShare(badLinks, 'bad', { packetLoss: badLinkLoss, streams: true });
 		this.#imposeOnShare(packetlessLinks, 'packetless', { packetLoss: 1, streams: true });
 		this.#imposeOnShare(streamlessLinks, 'streamless', { packetLoss: 0, streams: false });
 		this.#imposeOnShare(refusingLinks, 'refusing', { packetLoss: 0, streams: false, refuses: true });
-		const { regionRttMs } = this.#weather;
+		const { regionRttMs } = this.#options.weather;
 		if (regionRttMs)
 			this.#badLinks.push(this.#cluster.network.impose(regionsRule(regionRttMs, this.#randomFor('regions'))));
 		const hosts = Array.from({ length: nodes }, (_, i) => this.#add(hostName(i)));
 		this.#seeds.push(...hosts.slice(0, SEED_HOSTS));
 		for (const host of hosts) this.#cluster.discover(host, this.#seeds);
-		for (const fault of this.#history) this.#cluster.time.at(fault.at, () => this.#perform(fault));
+		for (const fault of this.#options.history) this.#cluster.time.at(fault.at, () => this.#perform(fault));
 	}
 
 	/** Restores a fault-free network. All faults in the history must have ended. */
@@ -133,14 +127,15 @@ export class Faults {
 
 	#add(name: string, address?: Address): SimHost {
 		const host = this.#cluster.add(name, { ...this.#traits(name), ...(address && { address }) });
-		const { pauseMs = 0 } = this.#weather;
-		if (pauseMs >= 1) pauseRegularly(this.#cluster, host, pauseMs, this.#randomFor(`pauses ${name}`), this.#durationMs);
+		const { pauseMs = 0 } = this.#options.weather;
+		if (pauseMs >= 1)
+			pauseRegularly(this.#cluster, host, pauseMs, this.#randomFor(`pauses ${name}`), this.#options.durationMs);
 		return host;
 	}
 
 	/** Derives a host's options from its name and the seed only, so that shrinking a run does not change them. */
 	#traits(name: string): HostOptions {
-		const { clockSkew, foreign, nodes, streams, proxies = 0 } = this.#weather;
+		const { clockSkew, foreign, nodes, streams, proxies = 0 } = this.#options.weather;
 		const index = /^n\d+$/.test(name) ? Number(name.slice(1)) : -1;
 		return {
 			clockRate: 1 + clockSkew * (2 * this.#shareOf(`clock ${name}`) - 1),
@@ -174,12 +169,12 @@ export class Faults {
 	}
 
 	#randomFor(text: string): Random {
-		return seededRandom(xxHash32(utf8(text), this.#seed));
+		return seededRandom(xxHash32(utf8(text), this.#options.seed));
 	}
 
 	/** A number in [0, 1) that depends on the text and the seed alone. */
 	#shareOf(text: string): number {
-		return xxHash32(utf8(text), this.#seed) / 0x1_0000_0000;
+		return xxHash32(utf8(text), this.#options.seed) / 0x1_0000_0000;
 	}
 }
 

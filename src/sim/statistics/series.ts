@@ -64,28 +64,26 @@ export class Level {
 	}
 }
 
+interface BinsOptions {
+	readonly widthMs: number;
+	/** Must be even. */
+	readonly max: number;
+	close(end: SimTime, lengthMs: number): void;
+	fold(): void;
+}
+
 /** Divides time into bins of equal width, and calls back when each one ends. */
 export class Bins {
 	/** Width of a bin; doubles when there are too many. */
 	widthMs: number;
 	/** Number of completed bins. */
 	count = 0;
-	readonly #max: number;
-	readonly #onClose: (end: SimTime, lengthMs: number) => void;
-	readonly #onFold: () => void;
+	readonly #options: BinsOptions;
 	#start: SimTime = 0;
 
-	/** `max` must be even. */
-	constructor(options: {
-		readonly widthMs: number;
-		readonly max: number;
-		close(end: SimTime, lengthMs: number): void;
-		fold(): void;
-	}) {
+	constructor(options: BinsOptions) {
 		this.widthMs = options.widthMs;
-		this.#max = options.max;
-		this.#onClose = (end, lengthMs) => options.close(end, lengthMs);
-		this.#onFold = () => options.fold();
+		this.#options = options;
 	}
 
 	/** Closes all bins that end at or before this instant. */
@@ -100,10 +98,10 @@ export class Bins {
 	}
 
 	#close(end: SimTime): void {
-		this.#onClose(end, end - this.#start);
+		this.#options.close(end, end - this.#start);
 		this.#start = end;
-		if (++this.count < this.#max) return;
-		this.#onFold();
+		if (++this.count < this.#options.max) return;
+		this.#options.fold();
 		this.count /= 2;
 		this.widthMs *= 2;
 	}
