@@ -2,9 +2,8 @@
 
 import { setTimeout } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import type { Address } from '../src/base/index.ts';
+import { type Address, quantile } from '../src/base/index.ts';
 import { createMesh } from '../src/mesh/index.ts';
-import { quantile } from '../src/sim/index.ts';
 import { totalTraffic } from '../src/swim/index.ts';
 import { buildBaseline } from './support/baseline.ts';
 import { Crowd, ROLE } from './support/crowd.ts';

@@ -1,12 +1,11 @@
 // `sim --hunt`: simulates with different seeds until the time is up or an invariant breaks, then minimizes the failing run.
 
-import { durationText, plural } from '../../src/base/index.ts';
+import { durationText, plural, quantile } from '../../src/base/index.ts';
 import {
 	type Failure,
 	type HuntClass,
 	type HuntReport,
 	hunting,
-	quantile,
 	type SimReport,
 	WEATHER_CLASSES,
 	weatherText,

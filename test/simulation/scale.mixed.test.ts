@@ -1,8 +1,8 @@
 // Scalability: idle load, memory per member and detection time stay constant, and simultaneous joins converge quickly.
 import { setImmediate } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
-import { utf8 } from '../../src/base/index.ts';
-import { Cluster, quantile, type SimHost } from '../../src/sim/index.ts';
+import { quantile, utf8 } from '../../src/base/index.ts';
+import { Cluster, type SimHost } from '../../src/sim/index.ts';
 import { IdentityPool, KnownMembers } from '../../src/swim/index.ts';
 import { collectGarbage } from '../support/garbage.ts';
 import { casesOfSuite, IS_SLOW_SUITE } from '../support/slow.ts';

@@ -1,6 +1,7 @@
 // Simulates members that change a tag in turn, and measures the delay and the traffic.
 
-import { Cluster, quantile } from '../../src/sim/index.ts';
+import { quantile } from '../../src/base/index.ts';
+import { Cluster } from '../../src/sim/index.ts';
 import { type Member, totalTraffic } from '../../src/swim/index.ts';
 
 export interface TagChanges {

@@ -1,5 +1,6 @@
 // The ground truth of a run: which process had which name at which time.
 
+import { formatAddress } from '../../base/index.ts';
 import type { SimHost } from '../host.ts';
 import type { Observer } from '../observer.ts';
 import type { SimTime } from '../time-queue.ts';
@@ -69,13 +70,9 @@ export class ProcessHistory {
 
 	/** The number of addresses that were once used and now have no running process. */
 	get deserted(): number {
-		const addresses = new Map<string, boolean>();
-		for (const lives of this.#byName.values()) {
-			for (const { host } of lives) {
-				const key = `${host.address.host}:${host.address.port}`;
-				addresses.set(key, host.up || (addresses.get(key) ?? false));
-			}
-		}
-		return [...addresses.values()].filter((inUse) => !inUse).length;
+		const hosts = [...this.#byName.values()].flat().map(({ host }) => host);
+		const countAddresses = (some: readonly SimHost[]): number =>
+			new Set(some.map(({ address }) => formatAddress(address))).size;
+		return countAddresses(hosts) - countAddresses(hosts.filter(({ up }) => up));
 	}
 }

@@ -1,7 +1,7 @@
 // A histogram of durations, with median, 99th percentile and the bound.
 
 import { quantile } from '../../base/index.ts';
-import { element, linear, type Markup, textAt, ticks, timeTicks } from './svg.ts';
+import { element, gridLine, linear, type Markup, textAt, ticks, timeTicks } from './svg.ts';
 import { tickText } from './time-axis.ts';
 
 const WIDTH = 560;
@@ -38,9 +38,7 @@ export function histogram(title: string, values: readonly number[], boundMs?: nu
 				}),
 	);
 	const grid = rules.map(
-		(value) =>
-			element('line', { class: value === 0 ? 'axis' : 'grid', x1: LEFT, x2: RIGHT, y1: y(value), y2: y(value) }) +
-			textAt(LEFT - 6, y(value) + 4, String(value), 'tick', 'end'),
+		(value) => gridLine(value, y, LEFT, RIGHT) + textAt(LEFT - 6, y(value) + 4, String(value), 'tick', 'end'),
 	);
 	const times = timeTicks(end, 6).map((at) => textAt(x(at), BOTTOM + 15, tickText(at), 'tick', 'middle'));
 	const marks = [

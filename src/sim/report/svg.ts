@@ -22,21 +22,22 @@ export function textAt(x: number, y: number, text: string, style: string, anchor
 	return element('text', { x, y, class: style, 'text-anchor': anchor }, escapeText(text));
 }
 
+/** A horizontal line at a tick of a plot; the one at 0 is the axis. */
+export function gridLine(value: number, y: Scale, left: number, right: number): Markup {
+	return element('line', { class: value === 0 ? 'axis' : 'grid', x1: left, x2: right, y1: y(value), y2: y(value) });
+}
+
 /** Hundredths of a pixel are enough, and keep the file small. */
 export function coordinate(value: number): string {
 	return String(Math.round(value * 100) / 100);
 }
 
 /** A linear map from values to pixels. */
-export interface Scale {
-	(value: number): number;
-	readonly from: number;
-	readonly to: number;
-}
+export type Scale = (value: number) => number;
 
 export function linear(from: number, to: number, start: number, end: number): Scale {
 	const factor = to > from ? (end - start) / (to - from) : 0;
-	return Object.assign((value: number): number => start + (value - from) * factor, { from, to });
+	return (value) => start + (value - from) * factor;
 }
 
 const NICE = [1, 2, 5, 10];

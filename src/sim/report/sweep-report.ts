@@ -2,7 +2,7 @@
 
 import { durationText } from '../../base/index.ts';
 import { heading, legend, page, section, table } from './page.ts';
-import { element, escapeText, linear, type Markup, textAt, ticks } from './svg.ts';
+import { element, escapeText, gridLine, linear, type Markup, textAt, ticks } from './svg.ts';
 import { tickText } from './time-axis.ts';
 
 /** The results of one run in a sweep; `null` means not measured. */
@@ -146,9 +146,7 @@ function plot({ title, unit, curves, text }: Panel, name: string, points: readon
 	const y = linear(0, rules.at(-1)!, BOTTOM, TOP);
 	const x = linear(points[0]?.value ?? 0, points.at(-1)?.value ?? 1, LEFT, RIGHT);
 	const grid = rules.map(
-		(value) =>
-			element('line', { class: value === 0 ? 'axis' : 'grid', x1: LEFT, x2: RIGHT, y1: y(value), y2: y(value) }) +
-			textAt(LEFT - 6, y(value) + 4, text(value), 'tick', 'end'),
+		(value) => gridLine(value, y, LEFT, RIGHT) + textAt(LEFT - 6, y(value) + 4, text(value), 'tick', 'end'),
 	);
 	const every = Math.ceil(points.length / 8);
 	const labels = points

@@ -4,7 +4,7 @@ import { type MemberState, STATE_NAMES } from '../../swim/index.ts';
 import { FAULT_KINDS } from '../fault-kinds.ts';
 import type { Fault } from '../history.ts';
 import type { Timeline } from '../statistics/timeline.ts';
-import { element, linear, type Markup, stepArea, stepPath, textAt, ticks } from './svg.ts';
+import { element, gridLine, linear, type Markup, stepArea, stepPath, textAt, ticks } from './svg.ts';
 import { figure, healLabel, PLOT_LEFT, PLOT_RIGHT, type TimeAxis, timeGrid, timeLabels } from './time-axis.ts';
 
 const LANE_HEIGHT = 15;
@@ -35,13 +35,11 @@ function mark(fault: Fault, { x, endMs }: TimeAxis, top: number): Markup {
 
 /** Draws a stacked plot of members by state, averaged over all views. */
 export function viewsPlot(timeline: Timeline, axis: TimeAxis): Markup {
-	const perView = (state: MemberState): number[] =>
-		timeline.views[state].map((entries, bin) => entries / Math.max(1, timeline.running[bin]!));
 	// Stack the problem states on top, where they are most visible.
 	const order: readonly MemberState[] = ['alive', 'left', 'dead', 'suspect'];
 	let below = new Array<number>(timeline.bins).fill(0);
 	const layers = order.map((state) => {
-		const values = perView(state);
+		const values = perView(timeline, state);
 		const above = below.map((base, bin) => base + values[bin]!);
 		const layer = { state, above, below };
 		below = above;
@@ -57,13 +55,14 @@ export function viewsPlot(timeline: Timeline, axis: TimeAxis): Markup {
 	return figure(plot.height, 'Members per view by state, over time', plot.behind, ...areas, running, plot.labels);
 }
 
+function perView({ views, running }: Timeline, state: MemberState): number[] {
+	return views[state].map((entries, bin) => entries / Math.max(1, running[bin]!));
+}
+
 /** Plots the suspect, dead and left members per view on a separate scale. */
 export function notAlivePlot(timeline: Timeline, axis: TimeAxis): Markup {
 	const states = STATE_NAMES.filter((state) => state !== 'alive');
-	const lines = states.map((state) => ({
-		state,
-		values: timeline.views[state].map((entries, bin) => entries / Math.max(1, timeline.running[bin]!)),
-	}));
+	const lines = states.map((state) => ({ state, values: perView(timeline, state) }));
 	const largest = Math.max(...lines.flatMap(({ values }) => values));
 	if (!(largest > 0)) return '';
 	const plot = frame(axis, { title: 'not alive, per view', heightPx: 84, largest });
@@ -77,27 +76,22 @@ export function notAlivePlot(timeline: Timeline, axis: TimeAxis): Markup {
 export function agreementPlot(timeline: Timeline, axis: TimeAxis): Markup {
 	const percent = timeline.agreeing.map((share) => share * 100);
 	const plot = frame(axis, { title: 'views that agree', heightPx: 72, largest: 100, text: (value) => `${value}%` });
-	const line = element('path', { class: 'line alive', d: stepPath(percent, axis.bin, plot.y) });
-	const area = element('path', {
-		class: 'area agree',
-		d: stepArea(
-			percent,
-			percent.map(() => 0),
-			axis.bin,
-			plot.y,
-		),
-	});
-	return figure(plot.height, 'Views that agree, in percent, over time', plot.behind, area, line, plot.labels);
+	return areaFigure('Views that agree, in percent, over time', percent, axis, plot);
 }
 
 /** Plots the UDP payload sent per node and second. */
 export function bandwidthPlot(timeline: Timeline, axis: TimeAxis): Markup {
 	const values = timeline.bytesPerNodePerS;
 	const plot = frame(axis, { title: 'sent by a node', heightPx: 84, largest: Math.max(1, ...values), text: bytesText });
+	return areaFigure('Bytes per second that a node sends, over time', values, axis, plot);
+}
+
+/** A line with the area below it. */
+function areaFigure(label: string, values: readonly number[], axis: TimeAxis, plot: Frame): Markup {
 	const base = values.map(() => 0);
 	const area = element('path', { class: 'area agree', d: stepArea(values, base, axis.bin, plot.y) });
 	const line = element('path', { class: 'line alive', d: stepPath(values, axis.bin, plot.y) });
-	return figure(plot.height, 'Bytes per second that a node sends, over time', plot.behind, area, line, plot.labels);
+	return figure(plot.height, label, plot.behind, area, line, plot.labels);
 }
 
 interface Frame {
@@ -122,15 +116,7 @@ function frame(axis: TimeAxis, { title, heightPx, largest, text = String }: Meas
 	const bottom = top + heightPx;
 	const y = linear(0, largest * HEADROOM, bottom, top);
 	const rules = ticks(largest, heightPx > 100 ? 4 : 2).filter((value) => value <= largest * HEADROOM);
-	const lines = rules.map((value) =>
-		element('line', {
-			class: value === 0 ? 'axis' : 'grid',
-			x1: PLOT_LEFT,
-			x2: PLOT_RIGHT,
-			y1: y(value),
-			y2: y(value),
-		}),
-	);
+	const lines = rules.map((value) => gridLine(value, y, PLOT_LEFT, PLOT_RIGHT));
 	const numbers = rules.map((value) => textAt(PLOT_LEFT - 8, y(value) + 4, text(value), 'tick', 'end'));
 	return {
 		height: bottom + 18,
