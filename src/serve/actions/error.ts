@@ -58,6 +58,11 @@ export class FlightError extends Error {
 	}
 }
 
+/** The error for a request with an invalid argument. */
+export function invalid(message: string, cause?: unknown): FlightError {
+	return new FlightError('INVALID_ARGUMENT', message, cause === undefined ? undefined : { cause });
+}
+
 /** Mesh errors that are caused by the request, not by the state of the mesh. */
 const FAULTS_OF_THE_CALLER: Readonly<Record<string, FlightErrorCode>> = {
 	MESH_TAGS_TOO_LARGE: 'INVALID_ARGUMENT',

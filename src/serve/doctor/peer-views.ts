@@ -105,3 +105,11 @@ export function liveNames(members: readonly Member[]): string[] {
 		.map(({ name }) => name)
 		.sort();
 }
+
+/** The live members that the peer lacks, and those that only it has. */
+export function liveDifference({ live, ours }: SeenByPeer): { lacks: string[]; adds: string[] } {
+	return {
+		lacks: ours.live.filter((name) => !live.includes(name)),
+		adds: live.filter((name) => !ours.live.includes(name)),
+	};
+}

@@ -3,7 +3,7 @@
 import { rfc3339 } from '../../base/index.ts';
 import type { OtherView, RingDifference, StatusSource } from '../../status/index.ts';
 import type { ClientTls } from '../flight/index.ts';
-import { askPeers, type PeerView } from './peer-views.ts';
+import { askPeers, liveDifference, type PeerView } from './peer-views.ts';
 
 /** Number of members to ask; those that have differed the longest come first. */
 const ASKED_MAX = 64;
@@ -24,9 +24,7 @@ export async function ringDifferences(source: StatusSource, tls?: ClientTls): Pr
 function difference(source: StatusSource, other: OtherView, { seen, problem }: PeerView): RingDifference | undefined {
 	const common = { member: other.member, digest: other.digest, since: rfc3339(source.wallMs(other.differsSince)) };
 	if (!seen) return { ...common, fingerprint: null, lacks: [], adds: [], problem: problem ?? null };
-	const { live, ours, fingerprint } = seen;
+	const { ours, fingerprint } = seen;
 	if (fingerprint === ours.fingerprint) return undefined;
-	const lacks = ours.live.filter((name) => !live.includes(name));
-	const adds = live.filter((name) => !ours.live.includes(name));
-	return { ...common, fingerprint, lacks, adds, problem: null };
+	return { ...common, fingerprint, ...liveDifference(seen), problem: null };
 }
