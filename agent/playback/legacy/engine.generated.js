@@ -5928,7 +5928,7 @@ function unexpected(wanted, tag) {
 }
 // src/wire/compression.ts
 const LZW = 0;
-const reader$2 = new MsgpackReader();
+const reader$1 = new MsgpackReader();
 function wrapCompressed(message) {
 	const compressed = compress(message);
 	const writer = new MsgpackWriter(compressed.length + 20);
@@ -5943,13 +5943,13 @@ function wrapCompressed(message) {
 function unwrapCompressed(wrapper, maxBytes) {
 	let algorithm = LZW;
 	let compressed;
-	reader$2.reset(wrapper);
+	reader$1.reset(wrapper);
 	let field = -1;
-	for (let left = reader$2.mapHeader(); left > 0; left--) {
-		field = reader$2.key(COMPRESS, field + 1);
-		if (field === 0) algorithm = reader$2.uint();
-		else if (field === 1) compressed = reader$2.view();
-		else reader$2.skip();
+	for (let left = reader$1.mapHeader(); left > 0; left--) {
+		field = reader$1.key(COMPRESS, field + 1);
+		if (field === 0) algorithm = reader$1.uint();
+		else if (field === 1) compressed = reader$1.view();
+		else reader$1.skip();
 	}
 	if (algorithm !== LZW) throw new WireError("bad-compression", `unknown compression algorithm ${algorithm}`);
 	if (compressed === void 0) throw new WireError("bad-compression", "the compressed bytes are missing");
@@ -6486,7 +6486,7 @@ function uint32$1(bytes, at) {
 	return uint16(bytes, at) * 65536 + uint16(bytes, at + 2) >>> 0;
 }
 // src/wire/packet-writer.ts
-const SLAB_BYTES$1 = 65536;
+const SLAB_BYTES = 65536;
 const CRC_BYTES = 5;
 const COMPOUND_HEAD_BYTES = 2;
 const LENGTH_BYTES = 2;
@@ -6501,7 +6501,7 @@ var SlabPacketWriter = class {
 	#capacity;
 	#pageCapacity = 0;
 	#sealBytes;
-	#out = new MsgpackWriter(SLAB_BYTES$1);
+	#out = new MsgpackWriter(SLAB_BYTES);
 	#start = 0;
 	#first = 0;
 	#lengths = new Uint16Array(MAX_PARTS);
@@ -6521,7 +6521,7 @@ var SlabPacketWriter = class {
 	reset() {
 		const out = this.#out;
 		if (this.#start + this.#options.packetBytes > out.bytes.length) {
-			out.bytes = new Uint8Array(Math.max(SLAB_BYTES$1, 4 * this.#options.packetBytes));
+			out.bytes = new Uint8Array(Math.max(SLAB_BYTES, 4 * this.#options.packetBytes));
 			this.#start = 0;
 		}
 		this.#first = out.at = this.#start + this.#labelHeader.length + CRC_BYTES;
@@ -6672,172 +6672,6 @@ var SlabPacketWriter = class {
 		return packet;
 	}
 };
-// src/wire/msgpack-scanner.ts
-var MsgpackScanner = class {
-	#at = 0;
-	#left = 1;
-	reset() {
-		this.#at = 0;
-		this.#left = 1;
-	}
-	get leastBytes() {
-		return this.#at + this.#left;
-	}
-	scan(bytes, start, end) {
-		while (this.#left > 0) {
-			const at = start + this.#at;
-			if (at >= end) return -1;
-			const tag = bytes[at];
-			if (tag < 128 || tag >= 224) this.#pass(1, 0);
-			else if (tag < 144) this.#pass(1, 2 * (tag & 15));
-			else if (tag < 160) this.#pass(1, tag & 15);
-			else if (tag < 192) this.#pass(1 + (tag & 31), 0);
-			else {
-				const [counterBytes, fixedBytes, values] = LAYOUT[tag - 192];
-				if (at + 1 + counterBytes > end) return -1;
-				let count = 0;
-				for (let i = 1; i <= counterBytes; i++) count = count * 256 + bytes[at + i];
-				this.#pass(1 + counterBytes + fixedBytes + (values === 0 ? count : 0), values * count);
-			}
-		}
-		return start + this.#at <= end ? this.#at : -1;
-	}
-	#pass(bytes, values) {
-		this.#at += bytes;
-		this.#left += values - 1;
-	}
-};
-const LAYOUT = [
-	...[
-		0,
-		0,
-		0,
-		0
-	].map(() => [
-		0,
-		0,
-		0
-	]),
-	...[
-		1,
-		2,
-		4
-	].map((size) => [
-		size,
-		0,
-		0
-	]),
-	...[
-		1,
-		2,
-		4
-	].map((size) => [
-		size,
-		1,
-		0
-	]),
-	...[4, 8].map((size) => [
-		0,
-		size,
-		0
-	]),
-	...[
-		1,
-		2,
-		4,
-		8,
-		1,
-		2,
-		4,
-		8
-	].map((size) => [
-		0,
-		size,
-		0
-	]),
-	...[
-		2,
-		3,
-		5,
-		9,
-		17
-	].map((size) => [
-		0,
-		size,
-		0
-	]),
-	...[
-		1,
-		2,
-		4
-	].map((size) => [
-		size,
-		0,
-		0
-	]),
-	...[2, 4].map((size) => [
-		size,
-		0,
-		1
-	]),
-	...[2, 4].map((size) => [
-		size,
-		0,
-		2
-	])
-];
-// src/wire/byte-source.ts
-const FIRST_CAPACITY = 1024;
-var ByteSource = class {
-	#bytes;
-	#start = 0;
-	#end;
-	#awaited = Number.POSITIVE_INFINITY;
-	#scanner = new MsgpackScanner();
-	constructor(bytes = new Uint8Array(0)) {
-		this.#bytes = bytes;
-		this.#end = bytes.length;
-	}
-	get length() {
-		return this.#end - this.#start;
-	}
-	get capacity() {
-		return this.#bytes.length;
-	}
-	append(chunk) {
-		if (this.#end + chunk.length > this.#bytes.length) this.#makeRoom(chunk.length);
-		this.#bytes.set(chunk, this.#end);
-		this.#end += chunk.length;
-	}
-	*peek(count) {
-		this.#awaited = count;
-		while (this.length < count) yield;
-		this.#awaited = Number.POSITIVE_INFINITY;
-		return this.#bytes.subarray(this.#start, this.#start + count);
-	}
-	*take(count) {
-		const bytes = yield* this.peek(count);
-		this.#start += count;
-		return bytes;
-	}
-	*takeValue(maxBytes) {
-		this.#scanner.reset();
-		for (;;) {
-			const length = this.#scanner.scan(this.#bytes, this.#start, this.#end);
-			if (this.#scanner.leastBytes > maxBytes) throw new WireError("too-large", `a map of more than ${maxBytes} bytes`);
-			if (length >= 0) return yield* this.take(length);
-			yield;
-		}
-	}
-	#makeRoom(count) {
-		const waiting = this.#bytes.subarray(this.#start, this.#end);
-		const needed = waiting.length + count;
-		if (needed * 2 > this.#bytes.length) this.#bytes = new Uint8Array(Math.max(FIRST_CAPACITY, needed, Math.min(needed * 2, this.#awaited)));
-		this.#bytes.set(waiting);
-		this.#start = 0;
-		this.#end = waiting.length;
-	}
-};
 function sealFrame(plain, keyring, label) {
 	const length = keyring.overheadBytes + plain.length;
 	const frame = new Uint8Array(5 + length);
@@ -6847,266 +6681,11 @@ function sealFrame(plain, keyring, label) {
 	frame.set(keyring.seal(plain, additionalData(header, label)), 5);
 	return frame;
 }
-function envelopeBytes(header, maxBytes) {
-	const length = new DataView(header.buffer, header.byteOffset).getUint32(1);
-	if (length > maxBytes) throw new WireError("too-large", `an encrypted frame of ${length} bytes`);
-	return length;
-}
-function openFrame(frame, keyring, label) {
-	const aad = additionalData(frame.subarray(0, 5), label);
-	const plain = keyring.open(frame.subarray(5), aad);
-	if (plain.length === 0) throw new WireError("empty", "nothing was encrypted");
-	return plain;
-}
 function additionalData(header, label) {
 	const aad = new Uint8Array(header.length + label.length);
 	aad.set(header);
 	aad.set(label, header.length);
 	return aad;
-}
-// src/wire/stream-messages.ts
-const SLAB_BYTES = 8192;
-const ENTRY_BYTES = 512;
-const reader$1 = new MsgpackReader();
-function* readBody(type, source, limits, handler, kept) {
-	switch (type) {
-		case MessageType.ping: {
-			const { seqNo, node } = parsePing(yield* source.takeValue(limits.mapBytes));
-			return handler.streamPing(seqNo, node);
-		}
-		case MessageType.ack: return handler.streamAck(parseAck(yield* source.takeValue(limits.mapBytes)));
-		case MessageType.pushPull: return yield* readPushPull(source, limits, handler, kept);
-		case MessageType.user: return yield* readUser(source, limits, handler);
-		case MessageType.error: return handler.streamError(parseError(yield* source.takeValue(limits.mapBytes)));
-		default: throw new WireError("unknown-type", `message type ${type} on a stream`);
-	}
-}
-function* readPushPull(source, limits, handler, kept) {
-	const header = parsePushPullHeader(yield* source.takeValue(limits.mapBytes));
-	atMost(header.nodes, limits.nodes, "entries in a push/pull");
-	atMost(header.userStateBytes, limits.userStateBytes, "bytes of user state");
-	const nodes = [];
-	const slab = new Slab();
-	let bytes = 0;
-	while (nodes.length < header.nodes) {
-		const entry = yield* source.takeValue(limits.mapBytes);
-		bytes += entry.length;
-		atMost(bytes, limits.messageBytes, "bytes of push/pull");
-		nodes.push(parseNode(slab.copy(entry)));
-		kept.bytes += entry.length + ENTRY_BYTES;
-	}
-	const userState = new Uint8Array(yield* source.take(header.userStateBytes));
-	kept.bytes = 0;
-	handler.pushPull({
-		join: header.join,
-		nodes,
-		userState
-	});
-}
-function* readUser(source, limits, handler) {
-	const length = parseUserHeader(yield* source.takeValue(limits.mapBytes));
-	atMost(length, limits.userMessageBytes, "bytes of user message");
-	const body = new Uint8Array(yield* source.take(length));
-	if (length === 0) return;
-	const own = body[0] === 254 ? body[1] : void 0;
-	if (own === 4) handler.directMessage?.(readDirectMessage(body, 2, length));
-	else if (own === 5) handler.directAck?.(readDirectAck(body, 2, length));
-	else handler.streamUser(body);
-}
-var Slab = class {
-	#block = EMPTY;
-	#used = 0;
-	copy(bytes) {
-		if (this.#used + bytes.length > this.#block.length) {
-			this.#block = new Uint8Array(Math.max(SLAB_BYTES, bytes.length));
-			this.#used = 0;
-		}
-		const start = this.#used;
-		this.#used += bytes.length;
-		this.#block.set(bytes, start);
-		return this.#block.subarray(start, this.#used);
-	}
-};
-function atMost(value, limit, what) {
-	if (value > limit) throw new WireError("too-large", `${value} ${what}; at most ${limit} are read`);
-}
-function eachField(map, names, read) {
-	reader$1.reset(map);
-	let field = -1;
-	for (let left = reader$1.mapHeader(); left > 0; left--) {
-		field = reader$1.key(names, field + 1);
-		read(field);
-	}
-}
-function parsePing(map) {
-	const ping = {
-		seqNo: 0,
-		node: EMPTY
-	};
-	eachField(map, PING$1, (field) => {
-		if (field === 0) ping.node = new Uint8Array(reader$1.view());
-		else if (field === 1) ping.seqNo = reader$1.uint32();
-		else reader$1.skip();
-	});
-	return ping;
-}
-function parseAck(map) {
-	let seqNo = 0;
-	eachField(map, ACK, (field) => {
-		if (field === 1) seqNo = reader$1.uint32();
-		else reader$1.skip();
-	});
-	return seqNo;
-}
-function parseError(map) {
-	let text = "";
-	eachField(map, ERROR, (field) => {
-		if (field === 0) text = utf8Text(reader$1.view());
-		else reader$1.skip();
-	});
-	return text;
-}
-function parseUserHeader(map) {
-	let length = 0;
-	eachField(map, USER_HEADER, (field) => {
-		if (field === 0) length = reader$1.uint();
-		else reader$1.skip();
-	});
-	return length;
-}
-function parsePushPullHeader(map) {
-	const header = {
-		join: false,
-		nodes: 0,
-		userStateBytes: 0
-	};
-	eachField(map, PUSH_PULL_HEADER, (field) => {
-		if (field === 0) header.join = reader$1.bool();
-		else if (field === 1) header.nodes = reader$1.uint();
-		else if (field === 2) header.userStateBytes = reader$1.uint();
-		else reader$1.skip();
-	});
-	return header;
-}
-function parseNode(entry) {
-	const node = {
-		name: EMPTY,
-		addr: EMPTY,
-		port: 0,
-		meta: EMPTY,
-		vsn: EMPTY,
-		incarnation: 0,
-		state: 0
-	};
-	eachField(entry, PUSH_PULL_NODE, (field) => {
-		switch (field) {
-			case 0:
-				node.addr = reader$1.view();
-				break;
-			case 1:
-				node.incarnation = reader$1.uint32();
-				break;
-			case 2:
-				node.meta = reader$1.view();
-				break;
-			case 3:
-				node.name = reader$1.view();
-				break;
-			case 4:
-				node.port = reader$1.uint16();
-				break;
-			case 5:
-				node.state = reader$1.uint();
-				break;
-			case 6:
-				node.vsn = reader$1.view();
-				break;
-			default: reader$1.skip();
-		}
-	});
-	return node;
-}
-// src/wire/stream-decoder.ts
-function createStreamDecoder(options, role, handler) {
-	return new LayeredDecoder(options, role, handler);
-}
-var LayeredDecoder = class {
-	#options;
-	#label;
-	#handler;
-	#source = new ByteSource();
-	#reading;
-	#insideMessage = false;
-	#kept = { bytes: 0 };
-	#failure;
-	constructor(options, role, handler) {
-		this.#options = options;
-		this.#label = labelBytes(options.label);
-		this.#handler = handler;
-		this.#reading = this.#readStream(role);
-	}
-	get pending() {
-		return this.#insideMessage || this.#source.length > 0;
-	}
-	get held() {
-		return this.#source.capacity + this.#kept.bytes;
-	}
-	push(bytes) {
-		if (this.#failure !== void 0) throw this.#failure;
-		this.#source.append(bytes);
-		try {
-			this.#reading.next();
-		} catch (error) {
-			this.#failure = error;
-			this.#insideMessage = false;
-			this.#source = new ByteSource();
-			this.#kept.bytes = 0;
-			throw error;
-		}
-	}
-	*#readStream(role) {
-		if (role === "listener") yield* this.#readLabel();
-		for (;;) {
-			yield* this.#source.peek(1);
-			this.#insideMessage = true;
-			yield* this.#readMessage();
-			this.#insideMessage = false;
-		}
-	}
-	*#readLabel() {
-		let header = yield* this.#source.peek(1);
-		if (header[0] === MessageType.label) {
-			header = yield* this.#source.peek(2);
-			header = yield* this.#source.peek(2 + header[1]);
-		}
-		yield* this.#source.take(afterLabel(header, 0, header.length, this.#label));
-	}
-	*#readMessage() {
-		const { keyring, verifyIncoming, limits } = this.#options;
-		const [type] = yield* this.#source.peek(1);
-		if (type !== MessageType.encrypt) {
-			if (keyring !== void 0 && verifyIncoming) throw new WireError("cannot-decrypt", "Encryption is configured but remote state is not encrypted");
-			yield* this.#readCompressible(this.#source);
-			return;
-		}
-		if (keyring === void 0) throw new WireError("cannot-decrypt", "Remote state is encrypted and encryption is not configured");
-		const length = envelopeBytes(yield* this.#source.peek(5), limits.frameBytes);
-		const frame = yield* this.#source.take(5 + length);
-		complete(this.#readCompressible(new ByteSource(openFrame(frame, keyring, this.#label))));
-	}
-	*#readCompressible(source) {
-		const { limits } = this.#options;
-		const type = (yield* source.take(1))[0];
-		if (type !== MessageType.compress) {
-			yield* readBody(type, source, limits, this.#handler, this.#kept);
-			return;
-		}
-		const message = unwrapCompressed(yield* source.takeValue(limits.frameBytes), limits.messageBytes);
-		complete(readBody(message[0], new ByteSource(message.subarray(1)), limits, this.#handler, this.#kept));
-	}
-};
-function complete(reading) {
-	if (!reading.next().done) throw new WireError("truncated", "the layer ends inside its message");
 }
 // src/wire/stream-writer.ts
 function streamPing(options, role, seqNo, node) {
@@ -7326,9 +6905,6 @@ var LayeredCodec = class {
 		this.#scratch.reset();
 		writeBeacon(this.#scratch, number, ageMs);
 		return this.#scratch.copy();
-	}
-	streamDecoder(role, handler) {
-		return createStreamDecoder(this.#streamOptions, role, handler);
 	}
 	streamPing(role, seqNo, node) {
 		return streamPing(this.#streamOptions, role, seqNo, node);
