@@ -101,7 +101,8 @@ describe('stream decoder', () => {
 	it('ignores an empty user message', () => {
 		const { recorded, decoder } = listen(plain);
 		decoder.push(streamUser(plain, 'dialer', EMPTY));
-		expect(recorded.messages).toEqual([]);
+		decoder.push(streamAck(plain, 'dialer', 1));
+		expect(recorded.messages).toEqual([{ type: 'ack', seqNo: 1 }]);
 	});
 
 	it('keeps failing after invalid input', () => {
