@@ -81,8 +81,3 @@ export function toFlightError(error: unknown): FlightError {
 	if (fault !== undefined) return failed(fault, message);
 	return failed('FAILED_PRECONDITION', message.startsWith(code) ? message : `${code}: ${message}`);
 }
-
-/** The error for a request that is wrong in itself. */
-export function invalid(message: string, cause?: unknown): FlightError {
-	return new FlightError('INVALID_ARGUMENT', message, cause === undefined ? undefined : { cause });
-}
