@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { repository } from '../package/installed.ts';
 import { manualPages, read, readAll } from '../support/manual.ts';
 import { hasPackages } from '../support/test-packages.ts';
-import { type Block, blocksIn, missingPart, otherBlocksIn, printingPrograms } from './blocks.ts';
+import { type Block, blocksIn, missingPart, otherBlocksIn } from './blocks.ts';
 import { compile } from './compile.ts';
 
 function filesIn(directory: string, extension: string): string[] {
@@ -50,7 +50,6 @@ it('a test runs each block that is no excerpt', () => {
 	const samples = [...tests.matchAll(/\b(?:runSample|sampleOf)(?:<.+?>)?\(\s*'([^']+)',\s*(['"])(.+?)\2/gs)];
 	const isRun = ({ page, code }: Block): boolean =>
 		page === 'docs/guide/getting-started.md' || // by tutorial.test.ts
-		printingPrograms(read(page)).some((program) => program.code === code) ||
 		samples.some(([, path, , text]) => path === page && code.includes(text!));
 	const notRun = blocks.filter((block) => !excerpts.includes(block) && !isRun(block));
 	expect(notRun.map(({ page, line }) => `${page}:${line}`)).toEqual([]);

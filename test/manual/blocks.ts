@@ -13,7 +13,6 @@ export interface Block {
 }
 
 const BLOCK = /^((?:[ \t]*<!--.*-->\n)*)([ \t]*)```(m?js|cjs|javascript|ts|typescript)\b.*\n([\s\S]*?)^\2```$/gm;
-const PRINTING_PROGRAM = /^```js\n((?:(?!```).*\n)+)```\n\nIt prints:\n\n```text\n([^`]+)```$/gm;
 const OTHER_BLOCK = /(?<=^([ \t]*)```(?:sh|yaml|json|promql)\n).*?(?=^\1```$)/gms;
 const GAP = /^\/\/ …$/m;
 
@@ -30,11 +29,6 @@ export function blocksIn(page: string, text: string): Block[] {
 
 /** The shell, YAML, JSON and PromQL blocks. */
 export const otherBlocksIn = (text: string): string[] => text.match(OTHER_BLOCK) ?? [];
-
-/** The blocks that are followed by "It prints:", with that output. */
-export function printingPrograms(text: string): { code: string; output: string }[] {
-	return Array.from(text.matchAll(PRINTING_PROGRAM), ([, code = '', output = '']) => ({ code, output }));
-}
 
 /**
  * The first part of an excerpt that its file lacks, or has in another order. A line `// …` separates the parts.
