@@ -241,6 +241,30 @@ describe('a planned move', () => {
 			}),
 	);
 
+	it.each(['drain', 'leave'] as const)('of many jobs by a %s reports their ends together, and soon', (change) =>
+		withJobs(async ({ cluster, start }) => {
+			const [a, b] = await start(['a', 'b']);
+			const endedAt = new Map<number, number>();
+			const startedAt = new Map<number, number>();
+			async function run(i: number, signal: AbortSignal): Promise<void> {
+				if (endedAt.has(i)) startedAt.set(i, cluster.now);
+				await once(signal, 'abort');
+				await cluster.sleep(i);
+				endedAt.set(i, cluster.now);
+			}
+			for (const mesh of [a!, b!]) for (let i = 0; i < 1_000; i++) mesh.own(`job-${i}`, (signal) => run(i, signal));
+			await cluster.sleep(3_000);
+			void a![change]();
+			await cluster.sleep(2_000);
+			expect(endedAt.size).toBeGreaterThan(400);
+			expect(startedAt.size).toBe(endedAt.size);
+			expect(new Set(startedAt.values()).size).toBeLessThan(100);
+			// Without a drain, the keys move only with the leave, which waits for the last run.
+			const movedAt = change === 'leave' ? Math.max(...endedAt.values()) : 0;
+			for (const [i, at] of endedAt) expect(startedAt.get(i)! - Math.max(at, movedAt)).toBeLessThan(100);
+		}),
+	);
+
 	it('waits for a slow run on a member that has left the group', () =>
 		withJobs(async ({ cluster, start, log, work }) => {
 			const tags = { role: 'worker' };

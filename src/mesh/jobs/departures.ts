@@ -6,6 +6,13 @@ import type { Job } from './job.ts';
 import { BUSY_TIMEOUT_MS, POLL_MS, TIMEOUT_MS } from './protocol.ts';
 import type { StandIns } from './stand-ins.ts';
 
+/**
+ * Each `ended` makes both members look at all jobs of the move. So the next one gathers the ends of 1 ms for this many
+ * runs that are still active.
+ */
+const RUNS_PER_GATHERING_MS = 10;
+const GATHERING_MS_MAX = 100;
+
 /** A term that has ended after its job had started: the job has moved, or was removed or restarted. */
 interface Departure {
 	readonly since: Instant;
@@ -22,6 +29,7 @@ export class Departures {
 	readonly #context: GroupContext;
 	readonly #standIns: StandIns;
 	readonly #departures = new Map<Job, Departure>();
+	#endedAt: Instant = Number.NEGATIVE_INFINITY;
 
 	constructor(context: GroupContext, standIns: StandIns) {
 		this.#context = context;
@@ -51,6 +59,11 @@ export class Departures {
 	/** Notifies each runner in turn, because a node learns of the members one by one when a partition heals. */
 	step(now: Instant): void {
 		const context = this.#context;
+		const gathersUntil = this.#endedAt + this.#gatheringMs();
+		if (now < gathersUntil) {
+			context.wakeAt(gathersUntil);
+			return;
+		}
 		const [yielded, stopping, ended] = [new Batches(), new Batches(), new Batches()];
 		for (const [job, departure] of this.#departures) {
 			const { runner, isActive } = job;
@@ -73,10 +86,17 @@ export class Departures {
 		yielded.send(context, 'yielded');
 		stopping.send(context, 'stopping');
 		for (const [name, jobs] of ended) {
+			this.#endedAt = now;
 			const sent = context.send([name], 'ended', jobs);
 			// `leave` waits for it, because the members ignore a node that has left.
 			if (!context.mayRun) void context.scope.track(context.scope.within(POLL_MS, sent));
 		}
+	}
+
+	#gatheringMs(): number {
+		let active = 0;
+		for (const job of this.#departures.keys()) if (job.isActive) active++;
+		return Math.min(GATHERING_MS_MAX, Math.floor(active / RUNS_PER_GATHERING_MS));
 	}
 
 	/**
