@@ -178,7 +178,7 @@ it('a handler that computes does not hold up the cheap topic of another caller',
 			owner.handle('cheap', () => 'reply');
 			const burst = (count: number): Promise<unknown> =>
 				Promise.all(Array.from({ length: count }, () => heavy.request('owner', 'work', 0)));
-			await burst(4);
+			await burst(14);
 			const paced = burst(12);
 			await cluster.sleep(20);
 			const askedAt = cluster.now;

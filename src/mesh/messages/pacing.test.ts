@@ -39,13 +39,12 @@ it('starts about 200 ms of computing in a turn', async () => {
 	expect(await callsPerTurn(20, 0)).toBeLessThan(16);
 });
 
-it.each([
-	[500, 40],
-	[780, 30],
-	[900, 30],
-	[2_000, 20],
-])('keeps starting cheap calls in a process whose turns have %i ms of other work', async (ms, least) => {
-	expect(await callsPerTurn(0, ms)).toBeGreaterThan(least);
+it.each([250, 500, 780, 900])('holds no cheap call in a process whose turns have %i ms of other work', async (ms) => {
+	expect(await callsPerTurn(0, ms)).toBe(60);
+});
+
+it('keeps starting cheap calls in a process whose turns have 2 s of other work', async () => {
+	expect(await callsPerTurn(0, 2_000)).toBeGreaterThan(20);
 });
 
 it('takes one piece of other work between two calls for no computing', () => {
