@@ -10,3 +10,7 @@ it('omits the credentials and the query of a URL, also in a cause and where the 
 	expect(errorDetail(error)).toContain('caused by: Error: no route to postgres://***@db/shop');
 	expect(errorDetail(error) + errorText(cause)).not.toContain('word');
 });
+
+it('searches only the start of a huge text for URLs', () => {
+	expect(errorText(`GET https://api/v1?${'word'.repeat(50_000)} failed`)).toBe('GET https://api/v1?***…');
+});
