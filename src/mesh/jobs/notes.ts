@@ -1,4 +1,4 @@
-// The parts of job messages that need the feature `outcomes`: plans, runs and failures.
+// The parts of job messages that describe plans, runs and failures.
 
 import { type DueTimeOutcome, OUTCOMES } from '../../status/index.ts';
 
