@@ -9,7 +9,7 @@ import {
 	readJournal,
 } from '../../src/journal/index.ts';
 import { NodeStatus, type StatusSource } from '../../src/status/index.ts';
-import type { Instant, Memberlist, MeshEvent } from '../../src/swim/index.ts';
+import type { Instant, MeshEvent } from '../../src/swim/index.ts';
 import { CliError } from '../cli/errors.ts';
 
 /** A journal file of any format. */
@@ -34,7 +34,7 @@ export class JournalPlayer {
 	/** Why the recording ended; undefined before the end, and in a truncated file. */
 	ended: string | undefined;
 	readonly #reader: JournalReader;
-	readonly #node: RecordedNode & Pick<Memberlist, 'onProbe' | 'onDigest'>;
+	readonly #node: RecordedNode;
 	readonly #status: NodeStatus;
 	readonly #steps: Iterator<MeshEvent[], undefined>;
 
@@ -111,8 +111,8 @@ export class JournalPlayer {
 
 	#report([member, , rttMs, view, answer]: ProbeResult): void {
 		const node = this.#node;
-		node.onProbe?.(member, answer ?? 'direct', rttMs);
-		if (view !== null) node.onDigest?.(member, view === true ? node.digest : view, view === true);
+		node.observer.onProbe?.(member, answer ?? 'direct', rttMs);
+		if (view !== null) node.observer.onDigest?.(member, view === true ? node.digest : view, view === true);
 	}
 }
 

@@ -11,5 +11,5 @@ export {
 export { JournalError } from './journal-error.ts';
 export { type JournalReader, readJournal } from './reader.ts';
 export { RecordedNode } from './recorded-node.ts';
-export { type RecordableMachine, Recorder } from './recorder.ts';
+export { Recorder } from './recorder.ts';
 export { checkJournalPath } from './rotation.ts';

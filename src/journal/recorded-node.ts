@@ -21,6 +21,7 @@ import { JournalError } from './journal-error.ts';
 export class RecordedNode {
 	readonly config: Config;
 	readonly counters: Counters = newCounters();
+	readonly observer: Memberlist['observer'] = {};
 	readonly sizes = {} as Memberlist['sizes'];
 	readonly gauges: Gauges = { wallMs: 0, health: 0, digest: { a: 0, b: 0 }, oldestUpdateMs: 0, rejectedSources: [] };
 	readonly #members: Map<string, MemberEntry>;

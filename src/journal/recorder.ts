@@ -1,32 +1,10 @@
 // Produces the journal records of a node from its events, probe results and public getters. It never sees a packet.
 
 import { isDeepStrictEqual } from 'node:util';
-import type { Instant, Member, Memberlist, MeshEvent, ProbeAnswer } from '../swim/index.ts';
+import type { Instant, Member, MeshEvent, ProbeAnswer, RecordableMachine } from '../swim/index.ts';
 import type { Gauges, Header, JournalRecord, MemberEntry, ProbeResult, Status } from './format.ts';
 import { incrementsOf } from './increments.ts';
 import { RecordedNode } from './recorded-node.ts';
-
-/**
- * The getters that the recorder uses. New ones must be optional, because the frozen engine for formats 1 and 2 lacks
- * them.
- */
-export type RecordableMachine = Pick<
-	Memberlist,
-	| 'config'
-	| 'counters'
-	| 'deadAt'
-	| 'digest'
-	| 'health'
-	| 'member'
-	| 'members'
-	| 'oldestUpdateMs'
-	| 'onDigest'
-	| 'onProbe'
-	| 'path'
-	| 'refusedSources'
-	| 'rttMs'
-	| 'sizes'
->;
 
 export interface RecorderOptions {
 	readonly machine: RecordableMachine;
@@ -68,15 +46,15 @@ export class Recorder {
 	/** Wraps the machine's `onProbe` and `onDigest` listeners, so set those first. */
 	constructor(options: RecorderOptions) {
 		this.#options = options;
-		const { machine } = options;
-		const { onProbe, onDigest } = machine;
-		this.detach = () => void Object.assign(machine, { onProbe, onDigest });
-		machine.onProbe = (member, answer, rttMs) => {
+		const { observer } = options.machine;
+		const { onProbe, onDigest } = observer;
+		this.detach = () => void Object.assign(observer, { onProbe, onDigest });
+		observer.onProbe = (member, answer, rttMs) => {
 			onProbe?.(member, answer, rttMs);
 			this.#probes.push({ member, answer, rttMs, view: this.#lateViews.get(member) ?? null });
 			this.#lateViews.delete(member);
 		};
-		machine.onDigest = (member, digest, agrees) => {
+		observer.onDigest = (member, digest, agrees) => {
 			onDigest?.(member, digest, agrees);
 			const probe = this.#probes.findLast((each) => each.member === member);
 			if (probe) probe.view = agrees || digest;

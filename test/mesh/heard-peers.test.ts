@@ -15,7 +15,7 @@ const LINKS = [
 function heardBy(mesh: Mesh): Set<string> {
 	const hosts = new Set<string>();
 	const machine = internalsOf(mesh).machine as Memberlist;
-	machine.onHeard = ({ host }) => void hosts.add(host);
+	machine.observer.onHeard = ({ host }) => void hosts.add(host);
 	return hosts;
 }
 

@@ -36,7 +36,7 @@ describe('probe schedule', () => {
 		}
 		expect(a.machine.members().filter(({ state }) => state === 'dead')).toHaveLength(198);
 		const probed = new Set<string>();
-		a.machine.onProbe = (name) => probed.add(name);
+		a.machine.observer.onProbe = (name) => probed.add(name);
 		world.recording = true;
 		world.run(20_000);
 		const pings = pingsOf(world, a, b.name);

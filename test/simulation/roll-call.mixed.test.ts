@@ -129,7 +129,7 @@ it('a periodic push/pull, which names no member, does not go to a silent one', (
 	lose(world, hosts.slice(2));
 	world.until(() => silentIn(node).length > 0, 4_000, 'the marks');
 	let exchanges = 0;
-	node.machine.onPeerState = () => exchanges++;
+	node.machine.observer.onPeerState = () => exchanges++;
 	world.run(5_000);
 	expect(exchanges).toBeGreaterThanOrEqual(9);
 });
@@ -237,7 +237,7 @@ describe('marks', () => {
 	slowIt('are not set at 30 % packet loss everywhere', () => {
 		const { world, hosts } = settled(12, { streams: false });
 		const marks: number[] = [];
-		for (const { machine } of hosts) machine.onSilence = (count) => marks.push(count);
+		for (const { machine } of hosts) machine.observer.onSilence = (count) => marks.push(count);
 		world.loss = 0.3;
 		world.run(60_000);
 		expect(marks).toEqual([]);

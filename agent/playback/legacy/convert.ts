@@ -22,7 +22,8 @@ export function convertJournal(file: Uint8Array, stopMs: number = Number.POSITIV
 	const pending: JournalRecord[] = [];
 	let header!: Header;
 	const recorder = new Recorder({
-		machine: replay.machine,
+		// The frozen machine is its own observer.
+		machine: Object.assign(replay.machine, { observer: replay.machine }),
 		wallOffsetMs: () => replay.header.wallMs,
 		write(record, before) {
 			header ??= before.header();

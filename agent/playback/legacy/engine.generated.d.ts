@@ -1,12 +1,12 @@
 // The types of the frozen engine, as far as the converter uses it. Only the JavaScript file is generated.
 
-import type { JournalError as CurrentJournalError, RecordableMachine } from '../../../src/journal/index.ts';
-import type { Instant, Output } from '../../../src/swim/index.ts';
+import type { JournalError as CurrentJournalError } from '../../../src/journal/index.ts';
+import type { Instant, Output, RecordableMachine } from '../../../src/swim/index.ts';
 
 export declare class Replay {
 	constructor(file: Uint8Array, options: { delegate(compat: string, extensionVersion: number): object | undefined });
 	readonly header: { readonly wallMs: number };
-	readonly machine: RecordableMachine;
+	readonly machine: Omit<RecordableMachine, 'observer'> & RecordableMachine['observer'];
 	/** Inputs executed so far, and how many of them a checkpoint has verified. */
 	readonly inputs: number;
 	readonly checkedInputs: number;

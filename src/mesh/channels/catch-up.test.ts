@@ -20,7 +20,7 @@ function create(turnMs: number, packets: number, channels: readonly Channel[] = 
 	const scope = testScope({ clock: { now: () => now, wallMs: () => now }, afterIo });
 	const sockets = new SocketReader(scope.runtime, undefined);
 	const inputs: unknown[] = [];
-	const machine = { stallMsAt: (_at: number) => 0 } as Memberlist;
+	const machine = { observer: {}, stallMsAt: (_at: number) => 0 } as Memberlist;
 	const driver = () => ({ sockets, input: (input: unknown) => void inputs.push(input) });
 	const catchUp = new CatchUp({ scope, machine, driver, all: () => [], of: () => channels, resume: () => undefined });
 	/** The first turn is the rest of the current one, which reads nothing more. */
@@ -43,7 +43,7 @@ it.each([
 	['100 ms of short turns in a flood', 1, 100_000, 100],
 ])('a death waits for %s', (_, turnMs, packets, turns) => {
 	const { machine, inputs, turnsUntil } = create(turnMs, packets);
-	expect(machine.holdsEnd!('b', false)).toBe(true);
+	expect(machine.observer.holdsEnd!('b', false)).toBe(true);
 	expect(turnsUntil(() => inputs.length > 0)).toBe(turns);
 	expect(inputs).toEqual([{ type: 'release-end', name: 'b' }]);
 });
@@ -51,7 +51,7 @@ it.each([
 it('a death waits for the delivery of records that have been read', () => {
 	const incoming = { canDeliver: true };
 	const { machine, inputs, turnsUntil } = create(1, 0, [{ incoming } as Channel]);
-	machine.holdsEnd!('b', false);
+	machine.observer.holdsEnd!('b', false);
 	let checks = 0;
 	const isReleased = (): boolean => {
 		incoming.canDeliver = ++checks < 10;

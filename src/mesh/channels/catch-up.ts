@@ -43,8 +43,8 @@ export class CatchUp {
 
 	constructor(parts: CatchUpParts) {
 		this.#parts = parts;
-		parts.machine.onStall = (lateMs) => this.#readAfterStall(lateMs);
-		parts.machine.holdsEnd = (name, hasLeft) => {
+		parts.machine.observer.onStall = (lateMs) => this.#readAfterStall(lateMs);
+		parts.machine.observer.holdsEnd = (name, hasLeft) => {
 			// A member that leaves has waited for its acknowledgements, so only a stalled node can lack its messages. Any
 			// other node must stop sending to it at once.
 			if (hasLeft && !this.#isReading) return false;

@@ -24,7 +24,7 @@ export class Broadcasts {
 		const { machine, channelHub, delegate } = parts;
 		this.#parts = parts;
 		this.#previousRelease = new PreviousReleaseSender(parts);
-		machine.isBroadcasting = () => this.#unsettled > 0 || this.#previousRelease.isSending;
+		machine.observer.isBroadcasting = () => this.#unsettled > 0 || this.#previousRelease.isSending;
 		channelHub.on(Kind.delegate, ({ name }, record) => {
 			delegate?.userMessage?.(new Uint8Array(record.subarray(RECORD_HEADER_BYTES)), machine.member(name)?.address);
 		});

@@ -62,8 +62,8 @@ export class MissedEvents {
 
 	/** Follows what the state machine learns about the name of this node. */
 	watch(machine: Memberlist, readiness: { readonly isJoining: boolean }): void {
-		machine.onDeclaredDead = (incarnation) => this.#noteOwnDeath(incarnation);
-		machine.onNameRetaken = (wasLost) => {
+		machine.observer.onDeclaredDead = (incarnation) => this.#noteOwnDeath(incarnation);
+		machine.observer.onNameRetaken = (wasLost) => {
 			// A joining node also supersedes the record of the previous process with its name, which is not an absence.
 			if (wasLost || !readiness.isJoining) this.#noteAbsence();
 		};
