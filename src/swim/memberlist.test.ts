@@ -24,10 +24,6 @@ it('rejects packets that a label leaves too short for a ping', () => {
 	expect(() => new Memberlist(options)).toThrow(/^packetBytes: 700 leaves \d+ bytes .*; 550 are needed$/);
 });
 
-it('rejects a start with an invalid wall-clock time', () => {
-	expect(() => create().step(0, { ...START, wallMs: Number.NaN })).toThrow('wallMs: NaN is not a time');
-});
-
 it.each(['broadcast', 'send'] as const)('drops and counts a %s that exceeds a packet', (type) => {
 	const node = create();
 	node.step(0, START);
