@@ -23,7 +23,7 @@ import { MsgpackWriter } from './msgpack-writer.ts';
 import { OWN_USER_MESSAGE, writeBeacon, writeDirectAck, writeDirectMessage } from './own-messages.ts';
 import { PacketReader } from './packet-reader.ts';
 import { SlabPacketWriter } from './packet-writer.ts';
-import { createStreamDecoder } from './stream-decoder.ts';
+import { LayeredDecoder } from './stream-decoder.ts';
 import type { StreamOptions, StreamRole } from './stream-options.ts';
 import { streamAck, streamError, streamPing, streamPushPull, streamUser } from './stream-writer.ts';
 import { decodeTags, encodeTags } from './tags.ts';
@@ -49,6 +49,8 @@ export interface CodecOptions {
 	/** Compress streams, and packets that become shorter (default false). Compressed input is always accepted. */
 	readonly compress?: boolean | undefined;
 	readonly limits?: Partial<WireLimits> | undefined;
+	/** If given, the payload of an ack is omitted if it does not fit. Only the writer knows the room, which varies by ack. */
+	readonly onOmittedPayload?: (error: RangeError) => void;
 }
 
 /**
@@ -58,11 +60,6 @@ export interface CodecOptions {
  */
 export function createCodec(options: CodecOptions): Codec {
 	return new LayeredCodec(options);
-}
-
-/** A codec that omits the payload of an ack if it does not fit. Only the writer knows the room, which varies by ack. */
-export function createLenientCodec(options: CodecOptions, onOmittedPayload: (error: RangeError) => void): Codec {
-	return new LayeredCodec(options, onOmittedPayload);
 }
 
 // Encoded alive messages. Each is encoded once, however often and by however many nodes of the process it is sent.
@@ -75,7 +72,7 @@ class LayeredCodec implements Codec {
 	readonly #scratch: MsgpackWriter = new MsgpackWriter();
 	readonly #streamOptions: StreamOptions;
 
-	constructor(options: CodecOptions, onOmittedPayload?: (error: RangeError) => void) {
+	constructor(options: CodecOptions) {
 		const { keyring, verifyIncoming = true, verifyOutgoing = true, compress = false } = options;
 		const sealing = verifyOutgoing ? keyring : undefined;
 		const label = labelBytes(options.label);
@@ -86,7 +83,7 @@ class LayeredCodec implements Codec {
 			label,
 			keyring: sealing,
 			compress,
-			onOmittedPayload,
+			onOmittedPayload: options.onOmittedPayload,
 		});
 		this.packetRoom = this.#writer.room;
 		this.#streamOptions = { label: options.label, keyring, verifyIncoming, verifyOutgoing, compress, limits };
@@ -159,7 +156,7 @@ class LayeredCodec implements Codec {
 	}
 
 	streamDecoder(role: StreamRole, handler: StreamHandler): StreamDecoder {
-		return createStreamDecoder(this.#streamOptions, role, handler);
+		return new LayeredDecoder(this.#streamOptions, role, handler);
 	}
 
 	streamPing(role: StreamRole, seqNo: number, node: Uint8Array): Uint8Array {

@@ -6,7 +6,7 @@ import { utf8 } from '../base/index.ts';
 import { MessageType, rejectReason, WireError } from '../swim/index.ts';
 import { Keyring } from './keyring.ts';
 import { WIRE_LIMITS } from './limits.ts';
-import { createStreamDecoder } from './stream-decoder.ts';
+import { LayeredDecoder } from './stream-decoder.ts';
 import type { StreamOptions, StreamRole } from './stream-options.ts';
 import { streamPing } from './stream-writer.ts';
 
@@ -21,7 +21,7 @@ const SETTINGS: Readonly<Record<string, StreamOptions>> = {
 
 /** The reason and the text of the rejection, if the bytes arrive one by one. */
 function rejectionOf(options: StreamOptions, role: StreamRole, bytes: Uint8Array): [string, string] | undefined {
-	const decoder = createStreamDecoder(options, role, new RecordedStream());
+	const decoder = new LayeredDecoder(options, role, new RecordedStream());
 	try {
 		for (const byte of bytes) decoder.push(Uint8Array.of(byte));
 	} catch (error) {

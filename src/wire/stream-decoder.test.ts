@@ -8,7 +8,7 @@ import { wrapCompressed } from './compression.ts';
 import { sealFrame } from './frame.ts';
 import { Keyring } from './keyring.ts';
 import { WIRE_LIMITS } from './limits.ts';
-import { createStreamDecoder } from './stream-decoder.ts';
+import { LayeredDecoder } from './stream-decoder.ts';
 import type { StreamOptions } from './stream-options.ts';
 import { streamAck, streamError, streamPing, streamPushPull, streamUser } from './stream-writer.ts';
 
@@ -24,7 +24,7 @@ const join = (...parts: Uint8Array[]): Uint8Array => new Uint8Array(Buffer.conca
 
 const listen = (options: StreamOptions) => {
 	const recorded = new RecordedStream();
-	return { recorded, decoder: createStreamDecoder(options, 'listener', recorded) };
+	return { recorded, decoder: new LayeredDecoder(options, 'listener', recorded) };
 };
 
 /** Decodes the bytes as a listener and returns the outcome; `waiting` for an incomplete message. */
@@ -178,7 +178,7 @@ describe('encryption of streams', () => {
 		const blue = { ...encrypted, label: 'blue' };
 		const answer = streamAck(blue, 'listener', 1);
 		expect(answer[0]).toBe(10);
-		const read = (options: StreamOptions) => createStreamDecoder(options, 'dialer', new RecordedStream()).push(answer);
+		const read = (options: StreamOptions) => new LayeredDecoder(options, 'dialer', new RecordedStream()).push(answer);
 		expect(() => read(blue)).not.toThrow();
 		expect(() => read({ ...encrypted, label: 'blux' })).toThrow('No installed keys');
 	});

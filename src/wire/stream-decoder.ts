@@ -11,11 +11,7 @@ import { type Retained, readBody } from './stream-messages.ts';
 import type { StreamOptions, StreamRole } from './stream-options.ts';
 
 /** Decodes what the peer sends. `role` is this side's: only a listener receives a label header. */
-export function createStreamDecoder(options: StreamOptions, role: StreamRole, handler: StreamHandler): StreamDecoder {
-	return new LayeredDecoder(options, role, handler);
-}
-
-class LayeredDecoder implements StreamDecoder {
+export class LayeredDecoder implements StreamDecoder {
 	readonly #options: StreamOptions;
 	readonly #label: Uint8Array;
 	readonly #handler: StreamHandler;

@@ -9,7 +9,7 @@ import { Keyring } from '../../src/wire/keyring.ts';
 import { afterLabel, labelHeader } from '../../src/wire/label.ts';
 import { WIRE_LIMITS } from '../../src/wire/limits.ts';
 import { compress, decompress } from '../../src/wire/lzw.ts';
-import { createStreamDecoder } from '../../src/wire/stream-decoder.ts';
+import { LayeredDecoder } from '../../src/wire/stream-decoder.ts';
 import type { StreamOptions, StreamRole } from '../../src/wire/stream-options.ts';
 import { streamAck, streamError, streamPushPull, streamUser } from '../../src/wire/stream-writer.ts';
 import { decodeTags, encodeTags } from '../../src/wire/tags.ts';
@@ -25,10 +25,10 @@ const plain: StreamOptions = { verifyIncoming: true, verifyOutgoing: true, compr
 /** Decodes a stream, and checks that feeding it byte by byte gives the same messages. */
 function decode(options: StreamOptions, role: StreamRole, stream: Uint8Array): StreamMessage[] {
 	const whole = new RecordedStream();
-	const atOnce = createStreamDecoder(options, role, whole);
+	const atOnce = new LayeredDecoder(options, role, whole);
 	atOnce.push(stream);
 	const pieces = new RecordedStream();
-	const slowly = createStreamDecoder(options, role, pieces);
+	const slowly = new LayeredDecoder(options, role, pieces);
 	for (let i = 0; i < stream.length; i++) {
 		expect(pieces.messages).toEqual([]);
 		slowly.push(stream.subarray(i, i + 1));
@@ -193,7 +193,7 @@ describe('what memberlist rejects', () => {
 	});
 
 	it.each(inLayer('compress'))('$name', ({ hex }) => {
-		const decoder = createStreamDecoder(plain, 'listener', new RecordedStream());
+		const decoder = new LayeredDecoder(plain, 'listener', new RecordedStream());
 		expect(rejection(() => decoder.push(bytes(hex))).code).toBe('bad-compression');
 	});
 });

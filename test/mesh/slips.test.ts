@@ -10,7 +10,7 @@ import { startNode } from '../../src/mesh/create-mesh.ts';
 import { nullTransport } from '../../src/mesh/index.ts';
 import { createHashRing } from '../../src/ring/index.ts';
 import { runCluster, type TestCluster } from '../../src/testing/index.ts';
-import { createCodec, createLenientCodec } from '../../src/wire/index.ts';
+import { createCodec } from '../../src/wire/index.ts';
 import { testScope } from '../support/scope.ts';
 
 const noop = (): void => undefined;
@@ -146,7 +146,7 @@ describe('a delegate', () => {
 
 	it('has its ackPayload omitted only if that does not fit', () => {
 		const omitted: string[] = [];
-		const lenient = createLenientCodec({ packetBytes: 1_400 }, ({ message }) => omitted.push(message));
+		const lenient = createCodec({ packetBytes: 1_400, onOmittedPayload: ({ message }) => omitted.push(message) });
 		const strict = createCodec({ packetBytes: 1_400 });
 		const ack = (codec: typeof lenient, payload?: Uint8Array): Uint8Array => {
 			const packet = codec.packet();

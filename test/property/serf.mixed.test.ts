@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { createSerfDelegate, SerfClocks, type SerfDelegate } from '../../src/serf/index.ts';
+import { SerfClocks, SerfDelegate } from '../../src/serf/index.ts';
 import { matches } from '../../src/serf/regexp.ts';
 import { UnsupportedPattern } from '../../src/serf/regexp-parser.ts';
 import type { Member } from '../../src/swim/index.ts';
@@ -22,7 +22,7 @@ const self: Member = {
 };
 
 const attached = (): SerfDelegate => {
-	const serf = createSerfDelegate({
+	const serf = new SerfDelegate({
 		clocks: new SerfClocks(),
 		listener: { heard: () => {}, asked: () => {}, answered: () => {} },
 		uptimeMs: () => 1_000,

@@ -8,7 +8,7 @@ import { Keyring } from '../../src/wire/keyring.ts';
 import { WIRE_LIMITS } from '../../src/wire/limits.ts';
 import { compress, decompress } from '../../src/wire/lzw.ts';
 import { OWN_USER_MESSAGE } from '../../src/wire/own-messages.ts';
-import { createStreamDecoder } from '../../src/wire/stream-decoder.ts';
+import { LayeredDecoder } from '../../src/wire/stream-decoder.ts';
 import type { StreamOptions } from '../../src/wire/stream-options.ts';
 import { streamAck, streamError, streamPing, streamPushPull, streamUser } from '../../src/wire/stream-writer.ts';
 import { decodeTags, encodeTags } from '../../src/wire/tags.ts';
@@ -73,7 +73,7 @@ function write(options: StreamOptions, message: StreamMessage): Uint8Array {
 /** Decodes the stream in chunks, split at the given offsets, which may repeat. */
 function read(options: StreamOptions, stream: Uint8Array, cuts: readonly number[]): StreamMessage[] {
 	const recorded = new RecordedStream();
-	const decoder = createStreamDecoder(options, 'listener', recorded);
+	const decoder = new LayeredDecoder(options, 'listener', recorded);
 	const places = [0, ...cuts.map((cut) => cut % (stream.length + 1)).sort((a, b) => a - b), stream.length];
 	for (let i = 1; i < places.length; i++) decoder.push(stream.subarray(places[i - 1], places[i]));
 	return recorded.messages;

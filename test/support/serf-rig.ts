@@ -1,7 +1,7 @@
 // A Serf delegate attached to a host that records its calls, and builders of Serf messages.
 
 import { type Address, utf8 } from '../../src/base/index.ts';
-import { createSerfDelegate, type SerfDelegate, type SerfOptions } from '../../src/serf/delegate.ts';
+import { SerfDelegate, type SerfOptions } from '../../src/serf/delegate.ts';
 import { encodeState, type SerfState, type UserEvent } from '../../src/serf/messages.ts';
 import { SerfClocks } from '../../src/serf/node.ts';
 import type { AskedQuery } from '../../src/serf/queries.ts';
@@ -44,7 +44,7 @@ export function rig({ nameHolder, ...options }: Partial<SerfOptions> & { readonl
 		asked: [],
 		answered: [],
 	};
-	const serf = createSerfDelegate({
+	const serf = new SerfDelegate({
 		clocks: new SerfClocks(),
 		uptimeMs: () => 1_000,
 		expectsState: false,
