@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import { textEnd } from '../../src/base/index.ts';
 import { callAction } from '../../src/serve/flight/index.ts';
-import type { MemberObject, RingObject } from '../../src/status/index.ts';
+import type { EventDescription, MemberObject, RingObject } from '../../src/status/index.ts';
 
 export interface NodePorts {
 	readonly gossip: number;
@@ -15,14 +15,10 @@ export interface NodePorts {
 }
 
 /** A JSON line of the agent's log. */
-export interface LogLine {
+export interface LogLine extends EventDescription {
 	readonly time: string;
 	readonly event: string;
 	readonly node: string;
-	readonly member?: string;
-	readonly from?: string;
-	readonly to?: string;
-	readonly reason?: string;
 }
 
 export interface NodeListeners {

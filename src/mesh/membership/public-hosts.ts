@@ -10,7 +10,7 @@ import { isUnprotected, literalHosts } from './advertise.ts';
 import type { Binding } from './binding.ts';
 import type { Providers } from './discovery.ts';
 
-interface PublicHostsParts {
+export interface PublicHostsParts {
 	readonly machine: Memberlist;
 	readonly scope: Scope;
 	readonly status: StatusSource;
