@@ -1,6 +1,6 @@
 // The `completion` command: prints a shell script that completes commands, flags, values and member names.
 
-import { closestMatch } from '../../src/status/index.ts';
+import { closestMatch } from '../../src/base/index.ts';
 import type { Command } from './command.ts';
 import { bashScript } from './completion-bash.ts';
 import { fishScript } from './completion-fish.ts';

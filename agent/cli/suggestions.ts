@@ -1,6 +1,6 @@
 // Finds the command or flag that an unknown one was probably meant to be.
 
-import { closestMatch } from '../../src/status/index.ts';
+import { closestMatch } from '../../src/base/index.ts';
 
 /** What other programs call our commands and flags. These words are only explained, and never accepted. */
 const SYNONYMS: Readonly<Record<string, readonly string[]>> = {

@@ -1,7 +1,6 @@
 // Prints tables that people and awk can read: aligned columns, and the last one truncated only on a terminal.
 
-import type { Paint, Terminal } from './terminal.ts';
-import { printable } from './terminal.ts';
+import { type Paint, printable, type Terminal } from './terminal.ts';
 
 export interface Column<R> {
 	readonly title: string;

@@ -1,6 +1,6 @@
 // Recognizes attempts to set keys, allow lists, the admin token or TLS, which the agent must never silently go without.
 
-import { closestMatch } from '../../src/status/index.ts';
+import { closestMatch } from '../../src/base/index.ts';
 import { keyBytes, splitList } from './kinds.ts';
 import type { OptionName } from './types.ts';
 

@@ -1,6 +1,6 @@
 // Finds the setting, section or variable that an unknown name was probably meant to be.
 
-import { closestMatch } from '../../src/status/index.ts';
+import { closestMatch } from '../../src/base/index.ts';
 import { ALIASES } from './aliases.ts';
 import { CLI_ENVIRONMENT } from './cli-environment.ts';
 import { OPTION_NAMES, OPTIONS } from './options.ts';

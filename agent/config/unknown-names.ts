@@ -1,7 +1,7 @@
 // Explains unknown variables and unknown names in a file, with the spelling that was probably meant.
 
+import { closestMatch } from '../../src/base/index.ts';
 import { withoutSecrets } from '../../src/redaction/index.ts';
-import { closestMatch } from '../../src/status/index.ts';
 import { optionOf } from './aliases.ts';
 import { abbreviated } from './config-error.ts';
 import { type Given, isMapping } from './kinds.ts';

@@ -1,7 +1,6 @@
 // Validates the fields of a scenario file and collects all problems.
 
-import { textStart } from '../../src/base/index.ts';
-import { closestMatch } from '../../src/status/index.ts';
+import { closestMatch, textStart } from '../../src/base/index.ts';
 import { ConfigError } from '../config/index.ts';
 
 export interface Field {

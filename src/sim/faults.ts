@@ -5,8 +5,7 @@ import type { Cluster, HostOptions } from './cluster.ts';
 import { pauseRegularly, regionsRule } from './conditions.ts';
 import { type Fault, hostName, type Return, SEED_HOSTS } from './history.ts';
 import type { SimHost } from './host.ts';
-import type { LinkRule } from './network.ts';
-import { CALM } from './network.ts';
+import { CALM, type LinkRule } from './network.ts';
 import type { Weather } from './weather.ts';
 
 type Stop = Extract<Fault, { type: 'crash' | 'leave' }>;

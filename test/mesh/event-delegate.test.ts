@@ -1,7 +1,8 @@
 // The EventDelegate of a running node: order of callbacks, re-entrancy and errors.
 
 import { expect, it } from 'vitest';
-import { createHashRing, type EventDelegate, type Mesh } from '../../src/mesh/index.ts';
+import type { EventDelegate, Mesh } from '../../src/mesh/index.ts';
+import { createHashRing } from '../../src/ring/index.ts';
 import { runCluster } from '../../src/testing/index.ts';
 import { at, log, names } from '../support/mesh-views.ts';
 import { converged, startNodes } from '../support/simulated.ts';

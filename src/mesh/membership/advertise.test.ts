@@ -2,8 +2,9 @@
 
 import { describe, expect, it } from 'vitest';
 import { testScope } from '../../../test/support/scope.ts';
+import type { Address } from '../../base/index.ts';
 import type { HostRoutes } from '../../net/index.ts';
-import type { Address, MeshOptions } from '../index.ts';
+import type { MeshOptions } from '../index.ts';
 import { advertisedAddress } from './advertise.ts';
 
 const wildcard = { host: '0.0.0.0', port: 7946 };

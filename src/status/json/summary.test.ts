@@ -1,7 +1,8 @@
 // Tests the cluster summary.
 import { describe, expect, it } from 'vitest';
 import { testMember, testSource } from '../../../test/support/status-source.ts';
-import { digestText, meshSummary } from '../index.ts';
+import { digestText } from '../format/digest-text.ts';
+import { meshSummary } from '../index.ts';
 
 describe('meshSummary', () => {
 	it('counts members by state, with alive and suspect ones (including the local node) as active', () => {

@@ -1,8 +1,7 @@
 // Check `discovery`: whether each provider answers and finds addresses.
 
 import { type Address, durationText, plural, sameAddress } from '../../../base/index.ts';
-import type { DiscoveryHealth } from '../../../discovery/index.ts';
-import { canOnlyList, verdictAndStep } from '../../../discovery/index.ts';
+import { canOnlyList, type DiscoveryHealth, verdictAndStep } from '../../../discovery/index.ts';
 import { isLive } from '../../../swim/index.ts';
 import type { CheckId, DoctorContext, Surroundings } from '../context.ts';
 import { type Finding, fail, pass, skip, warn } from '../finding.ts';
