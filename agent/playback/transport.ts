@@ -160,7 +160,7 @@ export class Transport {
 		while (!this.#abort.signal.aborted && (this.#goal || this.#playing)) {
 			const behind = this.#work();
 			if (behind) await nextTurn();
-			else await wait(BEAT_MS, undefined, { signal: this.#abort.signal }).catch(ignoreAbort);
+			else await wait(BEAT_MS, undefined, { signal: this.#abort.signal }).catch(() => undefined);
 		}
 	}
 
@@ -198,10 +198,6 @@ export class Transport {
 
 function untilOf(goal: Goal): number {
 	return goal.type === 'seek' ? goal.toMs : Number.POSITIVE_INFINITY;
-}
-
-function ignoreAbort(error: unknown): void {
-	if (!(error instanceof Error) || error.name !== 'AbortError') throw error;
 }
 
 function check({ play, speed, seekMs, step, seenFrom, everyone }: PlaybackCommand, playable: Playable): void {
