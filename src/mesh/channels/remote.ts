@@ -12,6 +12,8 @@ export interface Traffic {
 	queued: number;
 }
 
+export type Process = Pick<Remote, 'name' | 'processId'>;
+
 /** Shared by a channel and its control channel, with the positions at which their streams start. */
 export interface Remote {
 	readonly name: string;

@@ -1,12 +1,11 @@
 // The votes that this node has given. Every member of a group votes, whether or not it has jobs.
 
 import type { Instant } from '../../swim/index.ts';
+import type { Process } from '../channels/remote.ts';
 import { groupId, IDS_MAX, type JobMessage, type Tags, VOTE_MS } from './protocol.ts';
 
 /** The votes that were granted to one request. All its ids share this object. */
-interface Vote {
-	readonly name: string;
-	readonly processId: number;
+interface Vote extends Process {
 	readonly group: string;
 	readonly tags: Tags;
 	readonly ids: readonly string[];
@@ -52,7 +51,7 @@ export class Voter {
 	 * Returns the granted ids. A request lists all ids that its sender needs in the group, so it releases the sender's
 	 * earlier votes for all other ids.
 	 */
-	vote(now: Instant, { name, processId }: Pick<Vote, 'name' | 'processId'>, request: JobMessage): readonly string[] {
+	vote(now: Instant, { name, processId }: Process, request: JobMessage): readonly string[] {
 		const votes = this.#votes;
 		const from = this.votesFrom(request.group);
 		if (from === undefined || now < from) return [];

@@ -6,27 +6,20 @@ import type { Member, MeshEvent } from '../../swim/index.ts';
 import { type MeshError, meshError, stoppedError } from '../api/errors.ts';
 import type { Message } from '../api/message.ts';
 import type { RequestOptions } from '../api/typed-topics.ts';
-import type { Hints } from '../arguments/hints.ts';
 import type { Clock } from '../runtime/clock.ts';
-import type { Scope } from '../runtime/scope.ts';
-import type { EarlyCalls } from './early-calls.ts';
 import type { ForwardingLoops } from './forwarding-loops.ts';
 import { KeyCall, type KeyCallHost, type KeyRequest } from './key-call.ts';
 import { checkTopic, copyData, encodeData } from './message.ts';
-import { limitsOf, type Messages } from './messages.ts';
+import { limitsOf, type Messages, type MessagesParts } from './messages.ts';
 
 /** Repeating thousands of requests in one turn of the event loop would delay the answers to probes. */
 const REPETITIONS_PER_TURN = 250;
 
-export interface KeyRequestsParts {
-	readonly scope: Scope;
-	readonly hints: Hints;
+export interface KeyRequestsParts extends Pick<MessagesParts, 'scope' | 'hints' | 'early' | 'member'> {
 	readonly messages: Messages;
-	readonly early: EarlyCalls;
 	readonly loops: ForwardingLoops;
 	/** False in a Serf cluster, where a request keeps waiting when its member restarts. */
 	readonly restartEndsRequests: boolean;
-	member(name: string): Member | undefined;
 	membersRevision(): number;
 }
 

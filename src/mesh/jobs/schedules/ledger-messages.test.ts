@@ -2,9 +2,10 @@
 
 import { describe, expect, it, vi } from 'vitest';
 import { testScope } from '../../../../test/support/scope.ts';
+import type { Process } from '../../channels/remote.ts';
 import type { Note, Plan, Run } from '../notes.ts';
 import { IDS_MAX, type JobMessage, type Row } from '../protocol.ts';
-import { Ledger, type Process, possibleRunners, rowOf, SELF } from './ledger.ts';
+import { Ledger, possibleRunners, rowOf, SELF } from './ledger.ts';
 
 const HOUR_MS = 3_600_000;
 const AT = { now: 0, wall: 10 * HOUR_MS };

@@ -2,9 +2,10 @@
 
 import { expect, it } from 'vitest';
 import { testScope } from '../../../../test/support/scope.ts';
+import type { Process } from '../../channels/remote.ts';
 import type { Result, Run } from '../notes.ts';
 import type { Verdict } from '../protocol.ts';
-import { Ledger, type Process, planOf } from './ledger.ts';
+import { Ledger, planOf } from './ledger.ts';
 
 const AT = { now: 0, wall: 60_000 };
 const CLAIMANT: Process = { name: 'b', processId: 1 };

@@ -1,6 +1,7 @@
 // What this node remembers of schedules. Every member of a group stores claims, whether or not it has the schedule.
 
 import type { Instant } from '../../../swim/index.ts';
+import type { Process } from '../../channels/remote.ts';
 import type { Scope } from '../../runtime/scope.ts';
 import { type Note, type Plan, RUNS_MAX } from '../notes.ts';
 import { EXPIRED, IDS_MAX, type JobMessage, type Row, type Verdict } from '../protocol.ts';
@@ -17,11 +18,6 @@ export const CLAIM_MS = 10_000;
 /** A node with more schedules than this sends only the latest run of each in a `sync`, so that a join stays cheap. */
 const FULL_HISTORIES_MAX = 1_000;
 const CLOCK_WARNING_MS = 3_600_000;
-
-export interface Process {
-	readonly name: string;
-	readonly processId: number;
-}
 
 /** This node as a claimant. No member has an empty name. */
 export const SELF: Process = { name: '', processId: 0 };
