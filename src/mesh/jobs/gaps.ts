@@ -5,13 +5,13 @@ import { type GroupContext, isShutDown, votesNeeded } from './context.ts';
 import { notRunning, type Wait } from './reports.ts';
 import type { Task } from './task.ts';
 
-/** Defined if no member can run the task. `voters` are the members that support its kind. */
-export function gapOf(context: GroupContext, task: Task, voters: ReadonlySet<string>): Wait | undefined {
-	const { label } = context;
+/** Defined if no member can run the task. */
+export function gapOf(context: GroupContext, task: Task): Wait | undefined {
+	const { label, peers } = context;
 	if (task.owner === undefined) return { reason: 'no-owner', detail: `no member of ${label} owns keys` };
 	const needed = votesNeeded(context, task);
-	if (voters.size >= needed) return undefined;
-	const detail = `the quorum needs ${needed} voting members, and ${label} has ${voters.size}`;
+	if (peers.size >= needed) return undefined;
+	const detail = `the quorum needs ${needed} voting members, and ${label} has ${peers.size}`;
 	return { reason: 'group-too-small', detail };
 }
 

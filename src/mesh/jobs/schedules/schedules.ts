@@ -5,7 +5,7 @@ import type { Instant } from '../../../swim/index.ts';
 import type { GroupContext } from '../context.ts';
 import { gapOf, reportOutage } from '../gaps.ts';
 import type { JobMessage } from '../protocol.ts';
-import { notReady, type Wait } from '../reports.ts';
+import { notReady } from '../reports.ts';
 import { Attempts, type AttemptsParts, type Step } from './attempts.ts';
 import { Exchange } from './exchange.ts';
 import { type Ledger, momentOf } from './ledger.ts';
@@ -89,14 +89,14 @@ export class Schedules implements ScheduleKeeper {
 	survey(now: Instant): Instant {
 		let nextAt = this.#lostRuns.survey(now);
 		for (const schedule of this.all.values())
-			nextAt = Math.min(nextAt, reportOutage(this.context, now, schedule, this.#gap(schedule)));
+			nextAt = Math.min(nextAt, reportOutage(this.context, now, schedule, gapOf(this.context, schedule)));
 		return nextAt;
 	}
 
 	status(schedule: Schedule): JobStatus {
 		const { context } = this;
 		const at = momentOf(context.scope);
-		const wait = context.mayRun ? (this.#gap(schedule) ?? waitOf(context, schedule, at)) : notReady(context);
+		const wait = context.mayRun ? (gapOf(context, schedule) ?? waitOf(context, schedule, at)) : notReady(context);
 		return scheduleStatus(context, schedule, wait);
 	}
 
@@ -144,10 +144,6 @@ export class Schedules implements ScheduleKeeper {
 			this.context.update(schedule);
 		}
 		this.#changed.clear();
-	}
-
-	#gap(schedule: Schedule): Wait | undefined {
-		return gapOf(this.context, schedule, this.context.peers);
 	}
 
 	/**

@@ -33,7 +33,7 @@ export function reportBacklog(context: GroupContext, schedule: Schedule, backlog
 	if (problem === 'outage' && schedule.outage.reportedSince !== undefined) backlog.reported = problem;
 	if (wait && at.now >= reportAt && backlog.reported !== problem) {
 		backlog.reported = problem;
-		const cause = gapOf(context, schedule, context.peers) ?? wait;
+		const cause = gapOf(context, schedule) ?? wait;
 		context.report(schedule, problem === 'overrun' ? overrun(wait) : notRunning(cause));
 	}
 	return reportAt;
