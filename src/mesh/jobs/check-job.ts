@@ -7,9 +7,8 @@ import type { JobOptions, ScheduleArguments } from '../api/group.ts';
 import { durationOf } from '../arguments/duration.ts';
 import { checkChannels } from '../arguments/needs-channels.ts';
 import { isTime } from './notes.ts';
+import { NEVER } from './protocol.ts';
 import { nextDue } from './schedules/due-times.ts';
-
-const NEVER = Number.POSITIVE_INFINITY;
 
 /** @throws {TypeError | RangeError} with the name and the value. */
 export function checkJob(run: unknown, options: JobOptions, self: Member): void {

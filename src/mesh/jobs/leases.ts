@@ -2,11 +2,10 @@
 
 import type { Instant } from '../../swim/index.ts';
 import { type GroupContext, majorityOf, votesNeeded } from './context.ts';
-import { type JobMessage, LEASE_MS, POLL_MS, VOTE_REQUEST } from './protocol.ts';
+import { type JobMessage, LEASE_MS, NEVER, POLL_MS, VOTE_REQUEST } from './protocol.ts';
 import type { Wait } from './reports.ts';
 import type { Task } from './task.ts';
 
-const NEVER = Number.POSITIVE_INFINITY;
 const RENEW_MS = 1_000;
 /**
  * A request with at most this many tasks is sent at once after a change, and repeated early while a task has no lease.

@@ -1,9 +1,9 @@
 // The time for which a job or schedule has run nowhere. Each outage is reported once.
 
 import type { Instant } from '../../swim/index.ts';
+import { NEVER } from './protocol.ts';
 import { IDLE_MS, type Wait } from './reports.ts';
 
-const NEVER = Number.POSITIVE_INFINITY;
 /** Members need time to start and to register their jobs. */
 export const GRACE_MS = 5_000;
 

@@ -3,10 +3,10 @@
 import type { Instant } from '../../swim/index.ts';
 import { startIncarnation } from '../runtime/clock.ts';
 import { type GroupContext, majorityOf } from './context.ts';
+import { NEVER } from './protocol.ts';
 import { jobsText, namesText, type Report } from './reports.ts';
 import type { Task } from './task.ts';
 
-const NEVER = Number.POSITIVE_INFINITY;
 /** A group that is too large for this long, without losing a member, is not in a rolling update. */
 const SURGE_MS = 60_000;
 

@@ -3,11 +3,11 @@
 
 import type { Instant } from '../../../swim/index.ts';
 import { type GroupContext, isLivePeer } from '../context.ts';
+import { NEVER } from '../protocol.ts';
 import { keyText, type Report } from '../reports.ts';
 import type { Exchange } from './exchange.ts';
 import type { Schedule } from './schedule.ts';
 
-const NEVER = Number.POSITIVE_INFINITY;
 /** Time for a response from a member that knows the outcome, or has warned already. */
 const QUERY_MS = 2_000;
 /** Each member waits this much longer than the previous one, which may have failed too. */

@@ -8,12 +8,11 @@ import { detached } from '../../runtime/async-context.ts';
 import { isThenable } from '../../runtime/thenable.ts';
 import type { GroupContext } from '../context.ts';
 import { type Run, TIME_MAX } from '../notes.ts';
+import { NEVER } from '../protocol.ts';
 import { failureOf, type Wait } from '../reports.ts';
 import { Task, type TaskKeeper } from '../task.ts';
 import { latestDue, nextDue } from './due-times.ts';
 import { adoptPlan, baseOf, type Entry, planOf } from './ledger.ts';
-
-const NEVER = Number.POSITIVE_INFINITY;
 
 /** The time from when this node has noticed a due time until a member has claimed it. */
 export interface Backlog {

@@ -4,11 +4,10 @@ import type { DueTimeOutcome, JobStatus, RunStatus, ScheduleStatus } from '../..
 import type { Instant } from '../../../swim/index.ts';
 import { type GroupContext, isLivePeer } from '../context.ts';
 import type { Run } from '../notes.ts';
+import { NEVER } from '../protocol.ts';
 import type { Wait } from '../reports.ts';
 import { active, type Condition, taskStatus, waiting } from '../status.ts';
 import type { Schedule } from './schedule.ts';
-
-const NEVER = Number.POSITIVE_INFINITY;
 
 /** `wait` is the reason why a due time has not started, or undefined if none is waiting. */
 export function scheduleStatus(context: GroupContext, schedule: Schedule, wait: Wait | undefined): JobStatus {
