@@ -13,7 +13,7 @@ import { failureOf } from './listener.ts';
 import { LiveHub, MAX_VIEWERS, STREAM_HEADERS } from './live.ts';
 import { routeFinder, suffixesOf } from './mounted.ts';
 import { PLAYBACK_PATH, servePlayback } from './playback.ts';
-import { checkReaders, type ReaderCheck } from './readers.ts';
+import { type ReaderCheck, readerDenial } from './readers.ts';
 import { readiness } from './readiness.ts';
 import { serveRoutes, withGroup } from './routing.ts';
 import type { HttpViews } from './views.ts';
@@ -241,15 +241,15 @@ export function createApp(views: HttpViews, { mounted = false, checkReader }: Ap
 	app.use(async (context, next) => {
 		context.header('Cache-Control', 'no-store');
 		const { method, path } = context.req;
-		if (method === 'GET' || method === 'HEAD') return next();
-		if (playback && method === 'POST' && path === PLAYBACK_PATH) return next();
+		const isAllowed =
+			method === 'GET' || method === 'HEAD' || (playback && method === 'POST' && path === PLAYBACK_PATH);
+		if (isAllowed) return readerDenial(context, checkReader) ?? (await next());
 		// Closes the connection, so that an unread request body does not block it.
 		context.header('Connection', 'close');
 		const check = HEALTH_CHECKS.get(path);
 		if (check && method === 'OPTIONS') return check(context, views);
 		return context.json({ error: `${method} is not allowed; this service is read-only` }, 405, { Allow: 'GET, HEAD' });
 	});
-	if (checkReader) app.use(checkReaders(checkReader));
 	app.get('/', (context) => {
 		if (!prefersHtml(context.req.raw)) return context.text(indexText(views.source));
 		if (mounted && !requestedPath(context).endsWith('/')) return withSlash(context);

@@ -9,13 +9,13 @@ import type { HttpViews } from './views.ts';
 const PARAMETERS = ['key', 'count', 'tag', 'spread'];
 
 export function serveRoutes(method: 'route' | 'replicas', context: Context, views: HttpViews): Response {
-	return withGroup(context, (group, query) => {
+	return withGroup(context, (group, { search, searchParams: query }) => {
 		// A misspelt `tag` would otherwise route to members outside the group.
 		const unknown = [...query.keys()].find((name) => !PARAMETERS.includes(name));
 		if (unknown !== undefined)
 			throw invalid(`the parameter ${quote(unknown)} is unknown; known: ${PARAMETERS.join(', ')}`);
 		if (!query.has('key')) throw invalid('key: required, for example ?key=user:42');
-		checkEncoding(new URL(context.req.url).search);
+		checkEncoding(search);
 		const text = single(query, 'count');
 		const count = /^\d+$/.test(text ?? '') ? Number(text) : text;
 		return context.json(routes(method, views, { ...group, keys: query.getAll('key'), count }));
@@ -25,11 +25,12 @@ export function serveRoutes(method: 'route' | 'replicas', context: Context, view
 /** Parses `?tag=` and `?spread=`, and turns a `FlightError` into an error response. */
 export function withGroup(
 	context: Context,
-	respond: (group: ReturnType<typeof groupRequest>, query: URLSearchParams) => Response,
+	respond: (group: ReturnType<typeof groupRequest>, url: URL) => Response,
 ): Response {
 	try {
-		const query = new URL(context.req.url).searchParams;
-		return respond(groupRequest({ tags: tagsOf(query), spread: single(query, 'spread') }), query);
+		const url = new URL(context.req.url);
+		const query = url.searchParams;
+		return respond(groupRequest({ tags: tagsOf(query), spread: single(query, 'spread') }), url);
 	} catch (error) {
 		if (!(error instanceof FlightError)) throw error;
 		// The checks are those of the actions, but here the values are query parameters.
