@@ -42,10 +42,11 @@ const ROWS: readonly Row[] = [
 		'this is not configurable',
 	],
 ];
+const BY_NAME = new Map(ROWS.flatMap((row) => row[0].split(' ').map((name) => [name, row] as const)));
 
 /** What to write instead of a Serf setting (`node_name`) or flag (`-node`); `undefined` if Serf has none of that name. */
 export function serfSettingAdvice(name: string): string | undefined {
-	const [, options, note] = ROWS.find(([serf]) => serf.split(' ').includes(name)) ?? [];
+	const [, options, note] = BY_NAME.get(name) ?? [];
 	if (options === undefined) return undefined;
 	if (options.length === 0) return `remove it: ${note}`;
 	const names = name.startsWith('-') ? options.map((each) => OPTIONS[each].flag ?? OPTIONS[each].env) : options;

@@ -33,6 +33,8 @@ export function plainUrl(value: string): string {
 
 /** A message or a command, with each URL in it as {@link plainUrl} shows it. */
 export function withPlainUrls(text: string): string {
+	// Each URL that the patterns find has one of these, and most texts have none.
+	if (!/:\/\/|[@?]/.test(text)) return text;
 	return text.replace(URL_IN_TEXT, shown).replace(BARE_URL, (found) => shown(`x://${found}`).slice('x://'.length));
 }
 
