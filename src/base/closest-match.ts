@@ -6,6 +6,9 @@
  */
 export function editDistance(left: string, right: string, bound: number = Number.POSITIVE_INFINITY): number {
 	const [a, b] = withoutCommonStart(left.toLowerCase(), right.toLowerCase());
+	// Fewer edits keep one of the first `bound` letters, and move it by fewer than `bound` places.
+	const start = b.slice(0, 2 * bound);
+	if (a.length >= bound && !a.split('', bound).some((letter) => start.includes(letter))) return bound;
 	let beforeLast: number[] = [];
 	let last: number[] = [];
 	for (let j = 0; j <= b.length; j++) last.push(j);
