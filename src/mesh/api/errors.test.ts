@@ -14,3 +14,8 @@ it('omits the credentials and the query of a URL, also in a cause and where the 
 it('searches only the start of a huge text for URLs', () => {
 	expect(errorText(`GET https://api/v1?${'word'.repeat(50_000)} failed`)).toBe('GET https://api/v1?***…');
 });
+
+it('shows no password in which that start ends', () => {
+	const start = `https://api/v1?${'q'.repeat(131_030)} postgres://user:secret`;
+	expect(errorText(`${start}${'s'.repeat(100)}@db`)).toBe('https://api/v1?*** postgres://***@…');
+});
