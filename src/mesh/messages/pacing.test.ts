@@ -9,7 +9,7 @@ import { ComputeTime, Pacing } from './pacing.ts';
  * In each turn, up to 60 calls start, and then finish one by one. Each computes for `computeMs`, and `otherMs` of other
  * work is spread between them. Resolves to the mean number of calls in a turn.
  */
-async function callsPerTurn(computeMs: number, otherMs: number): Promise<number> {
+async function callsPerTurn(computeMs: number, otherMs: number, lastTimeoutMs = 5_000): Promise<number> {
 	let now = 1;
 	const callbacks: (() => void)[] = [];
 	const later = (callback: () => void): unknown => callbacks.push(callback);
@@ -27,7 +27,7 @@ async function callsPerTurn(computeMs: number, otherMs: number): Promise<number>
 		await Promise.resolve().then(() => new Promise((resolve) => nextTick(resolve)));
 		for (let call = 0; call < count; call++) {
 			now += computeMs + otherMs / count;
-			pacing.noteEnd(time, timing, now);
+			pacing.noteEnd(time, call === count - 1 ? { ...timing, timeoutMs: lastTimeoutMs } : timing, now);
 		}
 		for (const callback of callbacks.splice(0)) callback();
 		counts.push(count);
@@ -41,6 +41,10 @@ it('starts about 200 ms of computing in a turn', async () => {
 
 it.each([250, 500, 780, 900])('holds no cheap call in a process whose turns have %i ms of other work', async (ms) => {
 	expect(await callsPerTurn(0, ms)).toBe(60);
+});
+
+it('holds no cheap call because one call of such a turn has a short timeout', async () => {
+	expect(await callsPerTurn(0, 500, 1_000)).toBe(60);
 });
 
 it('keeps starting cheap calls in a process whose turns have 2 s of other work', async () => {
