@@ -5,7 +5,6 @@ import { type CheckerKind, line } from './checker.ts';
 export const conflicts: CheckerKind = {
 	name: 'conflicts',
 	invariant: 13,
-	holds: 'no name conflict is reported for a name that only one process has used',
 	create({ cluster, lives }, report) {
 		return {
 			event(host, event) {

@@ -14,7 +14,6 @@ interface TagChange {
 export const dissemination: CheckerKind = {
 	name: 'dissemination',
 	invariant: 6,
-	holds: 'under mild faults, new tags are known to all within a few rounds of gossip',
 	create({ cluster, lives, promises }, report) {
 		const open = new Set<TagChange>();
 		return {

@@ -13,8 +13,6 @@ interface Log {
 export const events: CheckerKind = {
 	name: 'events',
 	invariant: 11,
-	holds:
-		'events are numbered without a gap, each transition starts from the previous state, and replaying them yields the view',
 	create({ cluster }, report) {
 		const logs = new Map<SimHost, Log>();
 

@@ -7,7 +7,6 @@ import { type CheckerKind, line } from './checker.ts';
 export const falseDeaths: CheckerKind = {
 	name: 'false-deaths',
 	invariant: 3,
-	holds: 'under mild faults, no running member is declared dead',
 	create({ cluster, lives, promises, counts }, report) {
 		const counted = new Set<string>();
 		const suspectedAt = new Map<string, SimTime>();

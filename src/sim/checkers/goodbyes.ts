@@ -6,7 +6,6 @@ import { type CheckerKind, line } from './checker.ts';
 export const goodbyes: CheckerKind = {
 	name: 'goodbyes',
 	invariant: 12,
-	holds: 'a host that has acknowledged a leave never declares the member dead',
 	create({ cluster }, report) {
 		/** For each leaving member, the hosts that it notifies: those it considered alive when it began to leave. */
 		const toNotify = new Map<string, readonly SimHost[]>();

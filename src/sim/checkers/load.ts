@@ -11,7 +11,6 @@ const SECOND_MS = 1_000;
 export const load: CheckerKind = {
 	name: 'load',
 	invariant: 6,
-	holds: 'no host sends more than 500 packets per second, plus 50 per member',
 	create({ cluster }, report) {
 		const sent = new Map<SimHost, number>();
 		let second = 0;

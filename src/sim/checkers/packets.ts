@@ -13,8 +13,6 @@ const NUMBERS_BEHIND = 10_000;
 export const packets: CheckerKind = {
 	name: 'packets',
 	invariant: 7,
-	holds:
-		'packets respect the size and update limits, pings are numbered by one counter, and no packet is rejected as malformed',
 	create({ cluster, promises }, report) {
 		const { packetBytes, updatesPerPacket } = promises.config;
 		const watch = new PacketWatch();

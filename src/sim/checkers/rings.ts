@@ -23,7 +23,6 @@ export class Rings {
 export const rings: CheckerKind = {
 	name: 'rings',
 	invariant: 9,
-	holds: 'hosts with equal views have equal rings, no dead or left member owns a key, and every key has an owner',
 	create({ cluster, lives }: Trial, report) {
 		const all = new Rings();
 

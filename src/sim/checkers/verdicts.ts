@@ -17,7 +17,6 @@ interface Case {
 export const verdicts: CheckerKind = {
 	name: 'verdicts',
 	invariant: 3,
-	holds: 'a host never declares a member dead after receiving its refutation',
 	create({ cluster }, report) {
 		const watch = new PacketWatch();
 		const cases = new Map<SimHost, Map<string, Case>>();
