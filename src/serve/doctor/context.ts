@@ -51,8 +51,6 @@ export interface DoctorContext extends Surroundings {
 	readonly keyring: Keyring | undefined;
 	/** Set while a node with keys still uses clear text. */
 	readonly clearText?: 'sent' | 'accepted' | undefined;
-	/** The only member to check; undefined = all members. */
-	readonly peer: Member | undefined;
 	/** Milliseconds that the wall clock has jumped relative to the monotonic clock since the agent started. */
 	readonly wallJumpMs: number;
 	/** Why the node has only one UDP socket; undefined if it has several, or another transport. */

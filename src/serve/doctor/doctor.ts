@@ -108,7 +108,6 @@ export class Doctor {
 			discovery: mesh.discovery,
 			keyring: mesh.keyring,
 			clearText: encryptionOf(mesh).clearText,
-			peer,
 			loopDelay,
 			oneSocketReason: oneSocketReasonOf(mesh),
 			throttling: system.readThrottling,
