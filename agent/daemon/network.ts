@@ -49,14 +49,11 @@ export async function networkReady(
 }
 
 /** Replaces bind addresses that the user has not set by `::`, which accepts IPv4 too, where this host needs IPv6. */
-export function withBindAddresses(
-	{ config, origins }: Pick<LoadedConfig, 'config' | 'origins'>,
-	find: typeof defaultBindHost = defaultBindHost,
-): AgentConfig {
+export function withBindAddresses({ config, origins }: Pick<LoadedConfig, 'config' | 'origins'>): AgentConfig {
 	const { discovery, advertiseAddr } = config.gossip;
 	const named = [...discovery.staticPeers, advertiseAddr ?? ''].map((text) => splitHostPort(text, 0)?.host ?? text);
 	// Avoids `isIP`, whose regular expression takes 2% of the startup time to compile.
-	const host = find(named.filter((each) => ipBytes(each) !== undefined));
+	const host = defaultBindHost(named.filter((each) => ipBytes(each) !== undefined));
 	const isUnset = (name: OptionName): boolean => origins[name].source === 'default';
 	return {
 		...config,
