@@ -1,12 +1,12 @@
 // Checks that settings fit together: each value may be valid alone but conflict with another.
 
-import { ipBytes, utf8 } from '../../src/base/index.ts';
+import { formatAddress, ipBytes, utf8 } from '../../src/base/index.ts';
 import { labelSelectorProblem } from '../../src/discovery/index.ts';
 import { isWildcard } from '../../src/net/index.ts';
 import { Admission } from '../../src/swim/index.ts';
 import { quotedValue } from './config-error.ts';
 import { formatDuration } from './duration.ts';
-import { formatHostPort, type HostPort, splitHostPort } from './kinds.ts';
+import { type HostPort, splitHostPort } from './kinds.ts';
 import type { AgentConfig, OptionName, ProviderName } from './types.ts';
 
 export interface Checked {
@@ -126,7 +126,7 @@ function sharedPorts(config: AgentConfig, label: (name: OptionName) => string): 
 		const other = taken.slice(0, index).find(([, earlier]) => overlap(earlier, address));
 		if (other) {
 			problems.push(
-				`${label(name)}="${formatHostPort(address)}": port ${other[1].port} is already used by ${label(other[0])}`,
+				`${label(name)}="${formatAddress(address)}": port ${other[1].port} is already used by ${label(other[0])}`,
 			);
 		}
 	}

@@ -2,15 +2,16 @@
 
 import { X509Certificate } from 'node:crypto';
 import { resolve } from 'node:path';
+import { formatAddress } from '../../src/base/index.ts';
 import { checkServerIdentity } from '../../src/discovery/index.ts';
 import { reachable } from '../cli/reachable.ts';
-import { type AgentConfig, formatHostPort } from '../config/index.ts';
+import type { AgentConfig } from '../config/index.ts';
 import type { ServerTls } from '../flight/options.ts';
 
 export type Variables = Readonly<Record<string, string | undefined>>;
 
 export function addressVariables({ metaAddr }: AgentConfig): Variables {
-	const address = formatHostPort(reachable(metaAddr));
+	const address = formatAddress(reachable(metaAddr));
 	return { LONGBOW_ADDR: address, LONGBOW_META_ADDR: address };
 }
 

@@ -1,8 +1,9 @@
 // Converts the configuration of the agent to the options of its node.
 
+import { formatAddress } from '../../src/base/index.ts';
 import { type MeshOptions, nullTransport } from '../../src/mesh/index.ts';
 import { defaultAdvertiseHost, isWildcard } from '../../src/net/index.ts';
-import { type AgentConfig, formatHostPort } from '../config/index.ts';
+import type { AgentConfig } from '../config/index.ts';
 import { initialWeight } from '../health/health-check.ts';
 import { namedProviders } from './providers.ts';
 
@@ -33,8 +34,8 @@ export async function nodeOptions(config: AgentConfig, keys: readonly Uint8Array
 		verifyOutgoing: gossip.verifyOutgoing,
 		allowCidrs: gossip.allowCidrs,
 		allowNames: gossip.allowNames,
-		grpcAddress: formatHostPort(config.listenAddr),
-		metaAddress: formatHostPort(config.metaAddr),
+		grpcAddress: formatAddress(config.listenAddr),
+		metaAddress: formatAddress(config.metaAddr),
 		...(advertiseAddr === undefined ? {} : { advertise: advertiseAddr }),
 		...(label === undefined ? {} : { label }),
 		...(stateDir === undefined || !gossip.enabled ? {} : { stateDir }),

@@ -2,10 +2,11 @@
 
 import { isIP } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
+import { formatAddress } from '../../src/base/index.ts';
 import { MeshError } from '../../src/mesh/index.ts';
 import { withoutSecrets } from '../../src/redaction/index.ts';
 import type { Addresses } from '../../src/serve/flight/index.ts';
-import { type AgentConfig, formatHostPort } from '../config/index.ts';
+import type { AgentConfig } from '../config/index.ts';
 import type { Log } from '../daemon/log.ts';
 import type { LogLevel } from '../daemon/log-record.ts';
 import { rememberedAddresses } from './addresses.ts';
@@ -63,7 +64,7 @@ export class HealthCheck {
 
 	async #repeat(target: Target, settings: Settings, signal: AbortSignal): Promise<void> {
 		const { interval, timeout = interval, failureThreshold, successThreshold } = settings;
-		const name = `the health check of ${typeof target === 'string' ? withoutSecrets(target) : formatHostPort(target)}`;
+		const name = `the health check of ${typeof target === 'string' ? withoutSecrets(target) : formatAddress(target)}`;
 		if (this.#tags.state === 'none') await this.#enter('pending', 'info', `weight 0 until ${name} passes`);
 		let [failures, repeats] = [0, 0];
 		let last: CheckState | undefined;
