@@ -1,6 +1,6 @@
 // Handles MeshKeys requests: lists or changes the keyring. Answers contain only the ids of keys.
 
-import { utf8 } from '../../src/base/index.ts';
+import { sameBytes, utf8 } from '../../src/base/index.ts';
 import type { Mesh } from '../../src/mesh/index.ts';
 import { FlightError, type KeysRequest, type KeysResult } from '../../src/serve/actions/index.ts';
 import { WireError } from '../../src/swim/index.ts';
@@ -36,7 +36,8 @@ export function answerKeys(mesh: Pick<Mesh, 'keyring' | 'name' | 'status'>, requ
 			primary,
 			heardMsAgo: openedAt === undefined ? null : Math.round(now - openedAt),
 		})),
-		...(key !== undefined && request.op === 'install' && { sealed: base64(keyring.seal(key, SEALED_FOR)) }),
+		...(key !== undefined &&
+			request.op === 'install' && { sealed: Buffer.from(keyring.seal(key, SEALED_FOR)).toString('base64') }),
 	};
 }
 
@@ -69,7 +70,7 @@ function perform(keyring: Keyring, op: KeysRequest['op'], key: Uint8Array): void
 			keyring.use(key);
 			return;
 		case 'remove':
-			if (keyring.infos[0]?.id === keyId(key) && base64(keyring.keys[0]!) === base64(key)) {
+			if (keyring.infos[0]?.id === keyId(key) && sameBytes(keyring.keys[0]!, key)) {
 				throw cannot('MESH_KEY_IN_USE', `this node encrypts with key ${shown}; switch it to another key first`);
 			}
 			keyring.remove(key);
@@ -113,11 +114,7 @@ function opened(keyring: Keyring, sealed: string): Uint8Array {
 }
 
 function holds(keyring: Keyring, key: Uint8Array): boolean {
-	return keyring.keys.some((each) => base64(each) === base64(key));
-}
-
-function base64(bytes: Uint8Array): string {
-	return Buffer.from(bytes).toString('base64');
+	return keyring.keys.some((each) => sameBytes(each, key));
 }
 
 function cannot(code: string, message: string, cause?: unknown): FlightError {
