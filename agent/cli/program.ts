@@ -9,13 +9,9 @@ import { type CliError, reportError, usageError } from './errors.ts';
 import { commandHelp, overview } from './help.ts';
 import { serfCommandError, serfFlagError } from './serf-usage.ts';
 import { suggestion } from './suggestions.ts';
-import { COLOURS, type Sink, Terminal } from './terminal.ts';
+import { COLOURS, Terminal, type TerminalOptions } from './terminal.ts';
 
-export interface CliEnvironment {
-	readonly env: Readonly<Record<string, string | undefined>>;
-	readonly stdout: Sink;
-	readonly stderr: Sink;
-}
+type CliEnvironment = Pick<TerminalOptions, 'env' | 'stdout' | 'stderr'>;
 
 /** Runs a command line (without `node` and the script) and resolves to the exit code. Never rejects. */
 export async function runCli(

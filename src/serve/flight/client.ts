@@ -5,14 +5,8 @@ import type { ClientTls } from './client-tls.ts';
 import { type GrpcCallOptions, GrpcConnection } from './grpc-call.ts';
 import { decodeResult, encodeAction } from './messages.ts';
 
-export interface CallActionOptions {
-	/** Timeout of the whole call, including the connection. */
-	readonly timeoutMs: number;
-	/** Admin token, for actions that make changes on another host. */
-	readonly token?: string;
-	/** Cancels the call. A stream then ends, and any other call fails. */
-	readonly signal?: AbortSignal;
-}
+/** `token` is the admin token, for actions that make changes on another host. An aborted call fails, but a stream ends. */
+type CallActionOptions = Pick<GrpcCallOptions, 'timeoutMs' | 'token' | 'signal'>;
 
 /** Options for a call with its own connection. */
 interface Secured {

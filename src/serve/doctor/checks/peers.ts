@@ -91,13 +91,7 @@ function compareVersions({ source }: DoctorContext, live: readonly Member[]): Fi
 }
 
 /** Two addresses of one name: the one that is accepted, and that of the other process. */
-interface Rival {
-	readonly name: string;
-	readonly held: Address;
-	readonly claimed: Address;
-	/** Whether the other process has taken over this node's name. */
-	readonly lost: boolean;
-}
+type Rival = Pick<Extract<MeshEvent, { type: 'conflict' }>, 'name' | 'held' | 'claimed' | 'lost'>;
 
 /**
  * A second process with the name of a member. Only an answer proves it: a member that restarted at another address has
