@@ -2,11 +2,7 @@
 
 import { weightOf } from '../ring/index.ts';
 import type { Member } from '../swim/index.ts';
-import type { Hints } from './arguments/hints.ts';
-import type { ChannelHub } from './channels/channel-hub.ts';
-import type { Jobs } from './jobs/jobs.ts';
-import type { Commands } from './membership/commands.ts';
-import type { ReadinessWatch } from './membership/readiness.ts';
+import type { MeshNodeParts } from './mesh-node.ts';
 import { ChannelMessenger, type ChannelMessengerParts } from './messages/channel-messenger.ts';
 import { EarlyCalls } from './messages/early-calls.ts';
 import { ForwardingLoops } from './messages/forwarding-loops.ts';
@@ -15,12 +11,9 @@ import { Messages } from './messages/messages.ts';
 import type { Messenger } from './messages/messenger.ts';
 import { RequestTimeouts } from './messages/request-timeouts.ts';
 
-interface Foundation extends ChannelMessengerParts {
-	readonly channelHub: ChannelHub;
-	readonly commands: Commands;
-	readonly jobs: Jobs;
-	readonly hints: Hints;
-	readonly readiness: ReadinessWatch;
+type Shared = Pick<MeshNodeParts, 'channelHub' | 'commands' | 'jobs' | 'hints' | 'readiness'>;
+
+interface Foundation extends ChannelMessengerParts, Shared {
 	/** Replaces the messenger of the channels in a Serf cluster. */
 	readonly serf: Messenger | undefined;
 }
