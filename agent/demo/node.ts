@@ -16,9 +16,7 @@ export interface NodePorts {
 
 /** A JSON line of the agent's log. */
 export interface LogLine extends EventDescription {
-	readonly time: string;
 	readonly event: string;
-	readonly node: string;
 }
 
 export interface NodeListeners {
