@@ -9,10 +9,11 @@ import { scratchDirectory } from '../../test/support/peers/contender.ts';
 export async function buildBaseline(program: string, commit: string): Promise<string> {
 	const tree = scratchDirectory();
 	const archive = join(tree, 'src.tar');
+	// The measuring code uses the helpers of src/base. A commit that has its own overwrites them.
+	for (const directory of ['bench', 'src/base', 'test/support', 'test/netns/support'])
+		cpSync(directory, join(tree, directory), { recursive: true, filter: (path) => !path.endsWith('node_modules') });
 	execFileSync('git', ['archive', '--output', archive, commit, 'src', 'package.json']);
 	execFileSync('tar', ['-xf', archive, '-C', tree]);
-	for (const directory of ['bench', 'test/support', 'test/netns/support'])
-		cpSync(directory, join(tree, directory), { recursive: true, filter: (path) => !path.endsWith('node_modules') });
 	return bundle(join(tree, program), tree);
 }
 
