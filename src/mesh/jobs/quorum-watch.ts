@@ -24,9 +24,8 @@ export class QuorumWatch {
 		this.#context = context;
 	}
 
-	/** Returns when to call it again. */
-	survey(now: Instant, tasks: readonly Task[], schedules: readonly Task[]): Instant {
-		const voted = tasks.filter(({ quorum }) => quorum);
+	/** `voted` are the tasks that have a quorum. Returns when to call it again. */
+	survey(now: Instant, voted: readonly Task[], schedules: readonly Task[]): Instant {
 		this.#warnOfOutsiders(voted, {
 			code: 'MESH_QUORUM_UNSAFE',
 			before: 'cannot vote, and may run',
