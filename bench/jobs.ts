@@ -98,7 +98,8 @@ async function measureRollout(cluster: TestCluster, { jobs, members, replaced }:
 	const counters: Mesh['status']['counters'][] = [];
 	let messages = 0;
 	// The first processes register their jobs in a complete cluster, which only shortens the set-up.
-	const formed = cluster.sleep(10_000);
+	// Their times have fractions, as on a real clock. Otherwise V8 would convert every job during the rollout.
+	const formed = cluster.sleep(10_000.3);
 	for (let i = 0; i < members; i++)
 		await cluster.start({ name: `node-${i}` }, async (mesh, { sleep }) => {
 			counters.push(mesh.status.counters);
