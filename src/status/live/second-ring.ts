@@ -1,12 +1,15 @@
 // Stores the traffic of the last seconds as numbers in a ring buffer; objects are created only on request.
 
-import type { LiveSecond } from './live.ts';
-import { LIVE_LIMITS } from './live-limits.ts';
+import { LIVE_LIMITS, type LiveBytes } from './live-limits.ts';
 
 /** Values per second: bytes sent and received by purpose, and packets sent and received. */
 export const FIGURES = 10;
 
-export type SecondTraffic = Pick<LiveSecond, 'sent' | 'received' | 'packets'>;
+export interface SecondTraffic {
+	readonly sent: LiveBytes;
+	readonly received: LiveBytes;
+	readonly packets: readonly [sent: number, received: number];
+}
 
 /** A ring buffer with one row for each recent second. */
 export class SecondRing {
