@@ -1,6 +1,5 @@
 // Entry point of the `longbow-mesh` program.
 
-import { preloadFetchClasses } from '../src/serve/process/index.ts';
 import { crash, main } from './cli/main.ts';
 
 // If the reader of our output exits first, as `head` does, the command ends without an error.
@@ -11,7 +10,5 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 // A failed write to stderr cannot be reported anywhere.
 process.stderr.on('error', () => undefined);
 process.on('uncaughtException', crash);
-// Node.js 22 loads them as soon as a command imports `node:http`.
-preloadFetchClasses();
 
 process.exitCode = await main(process.argv.slice(2));

@@ -2,7 +2,7 @@
 //   npm run bench -- peak-load [turns|http|scale-up] [--seconds 30] [--only <regular expression>] [--json]
 // `owner` measures instead the timely replies and the recovery of an overloaded owner, and needs PostgreSQL.
 //   npm run bench -- peak-load owner [--seconds 30] [--only <regular expression>] [--json]
-// It runs real processes, and needs Linux and Node.js 22.12 or later. `--only` selects rows by their first columns.
+// It runs real processes, and needs Linux. `--only` selects rows by their first columns.
 
 import { parseArgs } from 'node:util';
 import { createNodeTransport, socketControlOf, UDP_SOCKETS_MAX } from '../src/net/index.ts';

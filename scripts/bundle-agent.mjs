@@ -17,7 +17,7 @@ export async function bundleAgent(root) {
 		firstLine: '#!/usr/bin/env node',
 		files: [
 			// Includes the modules shared by the CLI client and the node, so that neither chunk loads the other.
-			['commands', /(agent\/cli\/main|src\/net\/interfaces|src\/serve\/(actions\/error|process\/fetch-classes))\.ts$/],
+			['commands', /(agent\/cli\/main|src\/net\/interfaces|src\/serve\/actions\/error)\.ts$/],
 			['ring', /src\/ring\/index\.ts$/],
 			['status', /(src\/status\/index|agent\/daemon\/log-line)\.ts$/],
 			['client', /src\/serve\/flight\/client\.ts$/],

@@ -30,14 +30,13 @@ export async function bundleForNode(root, { input, outdir, files, firstLine = ''
 		external: Object.keys(peerDependencies),
 		plugins,
 		transform: {
-			target: 'node20.19',
-			define: { __LONGBOW_VERSION__: JSON.stringify(version) },
+			target: 'node26',
+			// Only unused services of grpc-js read `__dirname`, for which the bundler would write `import.meta.dirname`.
+			define: { __LONGBOW_VERSION__: JSON.stringify(version), __dirname: 'undefined' },
 			inject: { Promise: [join(root, NATIVE_PROMISE), 'NativePromise'] },
 		},
 		// Inlining a constant can leave a bare import, which causes warnings in users' bundlers.
 		optimization: { inlineConst: false },
-		// The only module that is imported for its effect, which `sideEffects` in package.json would drop.
-		treeshake: { moduleSideEffects: [{ test: /http[\\/]preload\.ts$/, sideEffects: true }] },
 		logLevel: 'warn',
 	});
 	const groups = files.map(([name, sources], i) => ({

@@ -34,7 +34,7 @@ export async function writeCommonJs(root) {
 		outdir: target,
 		format: 'cjs',
 		platform: 'node',
-		target: 'node20.19',
+		target: 'node26',
 		plugins: [requireInPlace],
 		define: { 'import.meta.url': '__moduleUrl' },
 		banner: { js: "const __moduleUrl = require('node:url').pathToFileURL(__filename).href;" },

@@ -24,7 +24,7 @@ try {
 	writeFileSync(join(tree, 'entry.ts'), ENTRY);
 	const codec = join(tree, 'src/wire/codec.ts');
 	writeFileSync(codec, readFileSync(codec, 'utf8').replace(STREAM_DECODER, ''));
-	const bundle = await rolldown({ cwd: tree, input: 'entry.ts', platform: 'node', transform: { target: 'node20.19' } });
+	const bundle = await rolldown({ cwd: tree, input: 'entry.ts', platform: 'node', transform: { target: 'node26' } });
 	// Not minified: format 2 contains the names of fields.
 	const { output } = await bundle.generate({ comments: false });
 	await bundle.close();

@@ -1,4 +1,4 @@
-// Runs a TypeScript program on Node.js 20: `run-ts.mjs <directory> <name> [args]`. Without a name, lists the programs.
+// Bundles a TypeScript program and runs it: `run-ts.mjs <directory> <name> [args]`. Without a name, lists the programs.
 // With `--help`, describes the program and does not run it.
 
 import { spawnSync } from 'node:child_process';
@@ -33,7 +33,7 @@ async function compile(file) {
 		packages: 'external',
 		format: 'esm',
 		platform: 'node',
-		target: 'node20.19',
+		target: 'node26',
 		// The sources would look for package.json relative to the bundle.
 		define: { __LONGBOW_VERSION__: JSON.stringify(version) },
 		sourcemap: 'inline',

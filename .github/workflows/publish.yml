@@ -26,7 +26,7 @@ jobs:
       - uses: actions/checkout@v4.2.2
       - uses: actions/setup-node@v4.1.0
         with:
-          node-version: 22
+          node-version: 26
       - name: Check that tag, package version and changelog match
         run: |
           version=$(node -p "require('./package.json').version")
@@ -45,7 +45,7 @@ jobs:
             longbow-mesh-*.tgz
             dist/sbom.cdx.json
             THIRD-PARTY.md
-      # npm 11.5 and later publish without a token where the package trusts this workflow.
-      - run: npx --yes npm@11.6.2 publish ./longbow-mesh-*.tgz --provenance --access public --ignore-scripts --tag "$DIST_TAG"
+      # npm publishes without a token where the package trusts this workflow.
+      - run: npm publish ./longbow-mesh-*.tgz --provenance --access public --ignore-scripts --tag "$DIST_TAG"
         env:
           DIST_TAG: ${{ contains(github.ref_name, '-') && 'next' || 'latest' }} # a prerelease, such as v1.0.0-rc.1

@@ -20,7 +20,7 @@ jobs:
       - uses: actions/checkout@v4.2.2
       - uses: actions/setup-node@v4.1.0
         with:
-          node-version: 22
+          node-version: 26
       - run: npm ci --ignore-scripts
       - run: npm run docs -- --source "$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_SHA"
       - uses: actions/upload-pages-artifact@v3.0.1

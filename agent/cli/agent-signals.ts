@@ -1,7 +1,6 @@
 // Signal handling of the agent: SIGTERM and SIGINT stop it, SIGHUP reloads its configuration.
 
 import { isatty } from 'node:tty';
-import { deferred } from '../daemon/deferred.ts';
 
 export interface AgentSignals {
 	/** Resolves on the first termination signal, or when the parent process that forked the agent exits. */
@@ -18,7 +17,7 @@ const STREAMS = [0, 1, 2];
 
 /** Called first, because process 1 of a container has no default handlers and would ignore a signal until the container is killed. */
 export function agentSignals(): AgentSignals {
-	const stop = deferred<'signal' | 'orphaned'>();
+	const stop = Promise.withResolvers<'signal' | 'orphaned'>();
 	// On a terminal, SIGHUP stops the agent. Both the shell and the kernel can send it, so it never counts as a second
 	// signal.
 	const hasTerminal = STREAMS.some((fd) => isatty(fd));

@@ -54,6 +54,6 @@ async function untilLeft(running: Agent, log: Log, { stop }: AgentSignals): Prom
 	log.write(leftRecord(await (why === 'left' ? running.left : running.leave())));
 	await running.close();
 	if (why === 'left') await setTimeout(CALLER_EXIT_MS);
-	if (process.connected) process.disconnect();
+	if (process.connected) process.disconnect?.();
 	return 0;
 }

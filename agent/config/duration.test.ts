@@ -1,6 +1,6 @@
 // Parsing of durations, and formatting in Go's style.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formatDuration, parseDuration } from './duration.ts';
 
@@ -52,8 +52,8 @@ describe('formatDuration', () => {
 		expect(formatDuration(ms)).toBe(text);
 	});
 
-	it('round-trips through parseDuration', () => {
-		fc.assert(
+	it('round-trips through parseDuration', async () => {
+		await fc.assert(
 			fc.property(fc.integer({ min: 0, max: 1_000_000_000 }), (ms) => {
 				expect(parseDuration(formatDuration(ms))).toBe(ms);
 			}),

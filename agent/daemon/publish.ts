@@ -3,7 +3,6 @@
 import { internalsOf, type Mesh, MeshError } from '../../src/mesh/index.ts';
 import type { PublishAnswer } from '../../src/serve/actions/index.ts';
 import { isLive, supports } from '../../src/swim/index.ts';
-import { deferred } from './deferred.ts';
 
 /** Delivery continues after the time limit. Rejects only if nothing was sent. */
 export async function publishWithin(
@@ -12,7 +11,7 @@ export async function publishWithin(
 	data: string | undefined,
 	timeoutMs: number,
 ): Promise<PublishAnswer> {
-	const expiry = deferred<void>();
+	const expiry = Promise.withResolvers<void>();
 	const timer = setTimeout(expiry.resolve, timeoutMs);
 	try {
 		if (!internalsOf(mesh).readiness.knowsMembers) await untilJoined(mesh, expiry.promise);

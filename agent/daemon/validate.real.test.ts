@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, expect, it, vi } from 'vitest';
 import { freePort } from '../../test/support/ports.ts';
 import { until } from '../../test/support/until.ts';
@@ -153,7 +153,7 @@ async function isAccepted(settings: Settings): Promise<boolean> {
 it('doctor, start and reload agree on combinations of valid values', async () => {
 	const verdicts = new Set<boolean>();
 	await fc.assert(
-		fc.asyncProperty(plausible, async (settings) => void verdicts.add(await isAccepted(settings))),
+		fc.property(plausible, async (settings) => void verdicts.add(await isAccepted(settings))),
 		{ numRuns: 40 },
 	);
 	expect(verdicts.size).toBe(2);
@@ -165,7 +165,7 @@ it('doctor, start and reload reject an invalid value among any others', async ()
 		const isRejected = async (settings: Settings): Promise<void> => {
 			expect(await isAccepted({ ...settings, ...invalid }), JSON.stringify(invalid)).toBe(false);
 		};
-		await fc.assert(fc.asyncProperty(plausible, isRejected), { seed, numRuns: 2, examples: [[{}]] });
+		await fc.assert(fc.property(plausible, isRejected), { seed, numRuns: 2, examples: [[{}]] });
 	}
 });
 

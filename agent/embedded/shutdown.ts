@@ -4,13 +4,12 @@ import { setTimeout } from 'node:timers/promises';
 import { internalsOf, type Mesh, MeshError, servicesOf } from '../../src/mesh/index.ts';
 import type { LeaveAnswer } from '../../src/serve/actions/index.ts';
 import { leftRecord } from '../daemon/banner.ts';
-import { deferred } from '../daemon/deferred.ts';
 import { CALLER_EXIT_MS, type Launched } from '../daemon/launch.ts';
 import type { Log } from '../daemon/log.ts';
 
 export class Shutdown {
 	/** Resolves before `mesh.leave` does, because that waits for the status API, which has yet to send the answer. */
-	readonly #closed = deferred<LeaveAnswer | undefined>();
+	readonly #closed = Promise.withResolvers<LeaveAnswer | undefined>();
 	#hasCaller = false;
 
 	/** Stops the services as SIGTERM does. An immediate leave would give them no time to hand over their data. */

@@ -54,7 +54,7 @@ async function serve() {
 /** A client that sends no pings of its own. While it is suspended, it reads nothing. */
 function clientOn(socket: Socket) {
 	const input = socket.pipe(new PassThrough());
-	const createConnection = (): Duplex => Duplex.from({ readable: input, writable: socket });
+	const createConnection = (): Duplex => Duplex.from({ readable: input, writable: socket } as never);
 	const session = http2.connect('http://127.0.0.1', { createConnection }).on('error', () => undefined);
 	return {
 		async call(path: string, message: Buffer) {

@@ -5,7 +5,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { type Member, type Mesh, MeshError, type Message } from '../../src/mesh/index.ts';
 import type { EventHandler } from '../config/index.ts';
 import type { Variables } from '../daemon/client-variables.ts';
-import { deferred } from '../daemon/deferred.ts';
 import type { Log } from '../daemon/log.ts';
 import { type HandledEvent, isFor, type MemberEvent, type MessageEvent } from './event.ts';
 import { HandlerLog } from './handler-log.ts';
@@ -41,7 +40,7 @@ export class EventHandlers {
 		},
 	});
 	/** False if the agent has failed to start. */
-	readonly #started = deferred<boolean>();
+	readonly #started = Promise.withResolvers<boolean>();
 	readonly #stopping = new AbortController();
 	#handlers: readonly EventHandler[] = [];
 	/** Functions that cancel the message subscriptions. */

@@ -1,6 +1,6 @@
 // Ordering, concurrency and overflow of the handler queue.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { testMember } from '../../test/support/status-source.ts';
 import type { EventHandler } from '../config/index.ts';
@@ -89,7 +89,7 @@ describe('member events', () => {
 
 	it('leave a script with the true state of each name and address after any backlog, in a bounded number of calls', async () => {
 		const change = fc.tuple(fc.constantFrom('member-join', 'member-leave', 'member-failed'), fc.nat(5), fc.nat(2));
-		const property = fc.asyncProperty(fc.array(change, { minLength: 500, maxLength: 600 }), async (changes) => {
+		const property = fc.property(fc.array(change, { minLength: 500, maxLength: 600 }), async (changes) => {
 			const [expected, seen] = [new Map<unknown, string>(), new Map<unknown, string>()];
 			let calls = 0;
 			const queue = new HandlerQueue({

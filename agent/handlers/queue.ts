@@ -3,7 +3,6 @@
 import { formatAddress } from '../../src/base/index.ts';
 import type { Member } from '../../src/swim/index.ts';
 import type { EventHandler } from '../config/index.ts';
-import { deferred } from '../daemon/deferred.ts';
 import type { HandledEvent, MemberEvent, MessageEvent } from './event.ts';
 import type { Outcome } from './script.ts';
 
@@ -62,7 +61,7 @@ export class HandlerQueue {
 	addMessage(handler: EventHandler, event: MessageEvent): Promise<Outcome> {
 		const isQuery = event.type === 'query';
 		const lanes = [isQuery ? `query ${handler.events}=${handler.command}` : laneOf(handler)];
-		const { promise, resolve } = deferred<Outcome>();
+		const { promise, resolve } = Promise.withResolvers<Outcome>();
 		if (this.#waitingIn(lanes).filter((entry) => !isBatch(entry)).length < HANDLER_LIMITS.waiting) {
 			const run = (): Promise<void> => this.#call({ handler, event }).then(resolve);
 			this.#add({ lanes, concurrency: isQuery ? HANDLER_LIMITS.running : 1, run });

@@ -61,9 +61,7 @@ export function nodeTime(state: MonitorState, now: number): number {
 
 /** An action that a key triggers outside the monitor's state. */
 export type Effect =
-	| { readonly type: 'quit' }
-	| { readonly type: 'why'; readonly member: string }
-	| { readonly type: 'doctor' };
+	{ readonly type: 'quit' } | { readonly type: 'why'; readonly member: string } | { readonly type: 'doctor' };
 
 export interface Pressed {
 	readonly state: MonitorState;

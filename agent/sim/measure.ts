@@ -85,7 +85,7 @@ export async function runInSlices<P, R>(
 	steps: Generator<P, R, boolean | undefined>,
 	step: (progress: P) => boolean,
 ): Promise<R> {
-	for (let at = steps.next(); ; ) {
+	for (let at = steps.next(); ;) {
 		if (at.done) return at.value;
 		const goOn = step(at.value);
 		await nextTurn();

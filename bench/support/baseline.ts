@@ -35,7 +35,7 @@ async function bundle(source: string, directory: string): Promise<string> {
 		packages: 'external',
 		format: 'esm',
 		platform: 'node',
-		target: 'node20.19',
+		target: 'node26',
 		sourcemap: 'inline',
 	});
 	return outfile;

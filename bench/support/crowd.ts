@@ -107,7 +107,7 @@ export class Crowd {
 	/** Calls `act` periodically, except while the simulation lags. Returns the number of calls. */
 	async change(seconds: number, everyMs: number, act: () => void): Promise<number> {
 		let changes = 0;
-		for (const endAt = performance.now() + 1_000 * seconds; performance.now() < endAt; ) {
+		for (const endAt = performance.now() + 1_000 * seconds; performance.now() < endAt;) {
 			await setTimeout(everyMs);
 			if (this.#behindMs > CAUGHT_UP_MS) continue;
 			act();

@@ -35,7 +35,7 @@ const keyOf = ({ query }: { query: { key: string } }): string => query.key;
 
 function work(): string {
 	const cpuMs = (): number => Object.values(process.cpuUsage()).reduce((sum, part) => sum + part) / 1_000;
-	for (const end = cpuMs() + WORK_MS; cpuMs() < end; );
+	for (const end = cpuMs() + WORK_MS; cpuMs() < end;);
 	return 'ok';
 }
 

@@ -209,7 +209,7 @@ function framed(socket: Socket, receive: Send): Send {
 	const chunks = new Chunks();
 	const pending: Uint8Array[] = [];
 	socket.setNoDelay().on('error', () => socket.destroy());
-	socket.on('data', (chunk) => {
+	socket.on('data', (chunk: Buffer) => {
 		chunks.push(chunk);
 		for (let length = chunks.peekUint32(); length && length <= chunks.length; length = chunks.peekUint32()) {
 			const frame = chunks.take(length);

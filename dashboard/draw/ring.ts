@@ -70,7 +70,7 @@ function drawBand(
 	const tones = [0.06, 0.26, 0.46].map((amount) => mix(tokens.aliveField, tokens.alive, amount));
 	const middle = (inner + outer) / 2;
 	pen.lineWidth = outer - inner;
-	for (let from = 0; from < bins.length; ) {
+	for (let from = 0; from < bins.length;) {
 		const tone = (bins[from] as number) % tones.length;
 		let to = from + 1;
 		while (to < bins.length && (bins[to] as number) % tones.length === tone) to++;

@@ -1,6 +1,6 @@
 // Tests the text and binary forms of IP addresses against the parser of Node.js.
 import { isIP } from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { formatAddress, ipBytes, ipText, sameAddress } from './address.ts';
 
@@ -89,8 +89,8 @@ describe('ipText and ipBytes', () => {
 		expect(ipText(new Uint8Array(length))).toBeUndefined();
 	});
 
-	it('round-trips addresses through literals that Node.js accepts', () => {
-		fc.assert(
+	it('round-trips addresses through literals that Node.js accepts', async () => {
+		await fc.assert(
 			fc.property(fc.uint8Array({ minLength: 16, maxLength: 16 }), fc.array(fc.nat(15)), (bytes, zeros) => {
 				for (const at of zeros) bytes[at] = 0;
 				const text = ipText(bytes)!;
@@ -101,7 +101,7 @@ describe('ipText and ipBytes', () => {
 		);
 	});
 
-	it('accepts exactly the IP literals that Node.js accepts', () => {
+	it('accepts exactly the IP literals that Node.js accepts', async () => {
 		const digits = fc.constantFrom(
 			'0',
 			'1',
@@ -122,7 +122,7 @@ describe('ipText and ipBytes', () => {
 		const text = fc
 			.array(fc.tuple(digits, fc.constantFrom(':', '.', '')), { maxLength: 9 })
 			.map((parts) => parts.flat().join(''));
-		fc.assert(
+		await fc.assert(
 			fc.property(fc.oneof(text, fc.ipV6(), fc.ipV4()), (candidate) => {
 				expect(ipBytes(candidate) !== undefined).toBe(isIP(candidate) !== 0);
 			}),

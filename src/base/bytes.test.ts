@@ -1,5 +1,5 @@
 // Tests the byte helpers: copying, ranges, ordering and UTF-8.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ByteRange, compareBytes, copyBytes, EMPTY, sameBytes, utf8, utf8Text } from './bytes.ts';
 
@@ -56,8 +56,8 @@ describe('comparison', () => {
 		expect(sameBytes(utf8(a), utf8(b))).toBe(order === 0);
 	});
 
-	it('orders byte arrays like Buffer.compare', () => {
-		fc.assert(
+	it('orders byte arrays like Buffer.compare', async () => {
+		await fc.assert(
 			fc.property(fc.uint8Array({ maxLength: 6 }), fc.uint8Array({ maxLength: 6 }), (a, b) => {
 				expect(Math.sign(compareBytes(a, b))).toBe(Buffer.compare(a, b));
 				expect(sameBytes(a, b)).toBe(Buffer.compare(a, b) === 0);
@@ -67,10 +67,10 @@ describe('comparison', () => {
 });
 
 describe('text', () => {
-	it('encodes and decodes UTF-8', () => {
+	it('encodes and decodes UTF-8', async () => {
 		expect([...utf8('é')]).toEqual([0xc3, 0xa9]);
 		expect(utf8Text(utf8('\ufeffa'))).toBe('\ufeffa');
-		fc.assert(
+		await fc.assert(
 			fc.property(fc.string({ unit: 'grapheme' }), (text) => {
 				expect(utf8Text(utf8(text))).toBe(text);
 			}),

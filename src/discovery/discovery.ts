@@ -14,13 +14,7 @@ import type { Address } from '../base/index.ts';
  * | `failed` | anything else | read the text |
  */
 export type DiscoveryProblemCode =
-	| 'unresolved'
-	| 'no-record'
-	| 'unreachable'
-	| 'unauthorized'
-	| 'forbidden'
-	| 'no-match'
-	| 'failed';
+	'unresolved' | 'no-record' | 'unreachable' | 'unauthorized' | 'forbidden' | 'no-match' | 'failed';
 
 /** Why the last attempt failed. */
 export interface DiscoveryProblem {

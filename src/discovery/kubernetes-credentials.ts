@@ -17,7 +17,7 @@ const NO_CLUSTER =
  * The error codes for a missing package: that of `import`, and that of `require`, to which bundlers convert `import`.
  */
 const NOT_FOUND = ['ERR_MODULE_NOT_FOUND', 'MODULE_NOT_FOUND'];
-const INSTALL = 'npm install @kubernetes/client-node@1, or @2 with Node.js 22.19 or newer';
+const INSTALL = 'npm install @kubernetes/client-node';
 /** As text, or in base64. */
 const PEM_START = /-----BEGIN|LS0tLS1CRUdJT/;
 

@@ -1,6 +1,5 @@
 // Entry point `longbow-mesh/agent`: the agent inside the process of a service.
 
-import '../serve/http/preload.ts';
 import { startEmbedded } from '../../agent/embedded/start.ts';
 import type { AgentOptions, AnyTopics, createMesh } from '../mesh/index.ts';
 import { detached } from '../mesh/runtime/async-context.ts';

@@ -1,6 +1,6 @@
 // Counting on several holders, and merging their copies.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { addTo, counterOf, endOf, mergeParts, moveEnd, newerThan, type Parts, resetParts } from './parts.ts';
 
@@ -10,9 +10,9 @@ const add = (parts: Parts, amount = 1, endsAt = 60_000): Parts =>
 	addTo(parts, { amount, endsAt: endOf(parts) ?? endsAt, forgivesDebt: true }, () => ++ids);
 const merge = (parts: Parts, other: Parts): Parts => mergeParts(parts, copyOf(other), 0);
 
-it('holders reach the same counter, in whatever order and however often their copies arrive', () => {
+it('holders reach the same counter, in whatever order and however often their copies arrive', async () => {
 	const step = fc.tuple(fc.constantFrom('add', 'add', 'take', 'expire', 'reset', 'copy'), fc.nat(2), fc.nat(50));
-	fc.assert(
+	await fc.assert(
 		fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
 			const holders: Parts[] = [[], [], []];
 			const copies: Parts[] = [[]];

@@ -1,5 +1,5 @@
 // Compares the queue with a list-based model: tasks run in time order, with ties in scheduling order.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { TimeQueue } from './time-queue.ts';
 
@@ -26,8 +26,8 @@ function expected(plans: readonly { at: number; later: readonly number[] }[]): [
 }
 
 describe('TimeQueue', () => {
-	it('runs tasks by time, then in scheduling order, and runs overdue tasks at the current time', () => {
-		fc.assert(
+	it('runs tasks by time, then in scheduling order, and runs overdue tasks at the current time', async () => {
+		await fc.assert(
 			fc.property(fc.array(plan, { maxLength: 200 }), (plans) => {
 				const queue = new TimeQueue();
 				const ran: [number, string][] = [];

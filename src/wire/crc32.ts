@@ -1,6 +1,6 @@
 // CRC-32/IEEE, as in zlib, over a range of bytes, four bytes at a time.
 
-// `zlib.crc32` is missing in Node.js 22.0 and 22.1, and its call overhead exceeds the cost of a short packet.
+// The call overhead of `zlib.crc32` exceeds the cost of a short packet.
 /** The wrapper of a packet: type byte and checksum. */
 export const CRC_BYTES = 5;
 const POLYNOMIAL = 0xedb88320;

@@ -33,7 +33,7 @@ export function writeLossReport(w: MsgpackWriter, { isReply, lossPercent, marks 
 export function readLossReport(bytes: Uint8Array, start: number, end: number): LossReport {
 	if (end - start < HEAD_BYTES) throw new WireError('bad-sync', 'loss report too short');
 	const marks: DegradedMark[] = [];
-	for (let at = start + HEAD_BYTES; marks.length < bytes[start + 2]!; ) {
+	for (let at = start + HEAD_BYTES; marks.length < bytes[start + 2]!;) {
 		const name = at + MARK_HEAD_BYTES;
 		const next = name + (name <= end ? bytes[name - 1]! : 0);
 		if (next > end) throw new WireError('bad-sync', 'loss report with a truncated mark');

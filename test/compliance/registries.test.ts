@@ -41,7 +41,7 @@ it('returns to the event loop between slow listener calls, and keeps their order
 	const keys = Array.from({ length: 50 }, (_, i) => `${i}`);
 	const reported: string[] = [];
 	registry.on('change', ({ key }) => {
-		for (const end = performance.now() + 1; performance.now() < end; );
+		for (const end = performance.now() + 1; performance.now() < end;);
 		reported.push(key);
 	});
 	for (const key of keys) registry.add(key);

@@ -19,10 +19,10 @@ import { asOption } from '../../src/status/index.ts';
 import type { NetworkInput } from '../../src/swim/index.ts';
 import { blockTurn } from '../support/long-turns.ts';
 import { freePort } from '../support/ports.ts';
-import { HAS_GROUPS } from '../support/udp-groups.ts';
 import { until } from '../support/until.ts';
 
 const HOST = '127.0.0.1';
+const HAS_GROUPS = process.platform === 'linux';
 const GROUP = HAS_GROUPS ? 16 : 1;
 const created: Socket[] = [];
 const collect = (message: unknown) => created.push((message as { socket: Socket }).socket);
@@ -307,7 +307,7 @@ it("a node reads no undocumented identifier of the application's transport, whic
 
 it.each([
 	[1, 'udpSockets is 1'],
-	[16, HAS_GROUPS ? undefined : process.platform === 'linux' ? 'need Node.js 22.12' : 'only Linux'],
+	[16, HAS_GROUPS ? undefined : 'only Linux'],
 ])('the doctor finds long turns with udpSockets: %i, and gives the cause: %s', async (udpSockets, cause) => {
 	const mesh = await createMesh({ bindHost: HOST, port: 0, udpSockets });
 	onTestFinished(() => mesh.close());

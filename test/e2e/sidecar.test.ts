@@ -119,8 +119,8 @@ it('neither tags set nor a reload gives keys to an agent whose service is down',
 	expect(await tags('set', 'w=2')).toMatchObject({ w: '0' });
 	await writeFile(file('check.json'), JSON.stringify({ healthCheck, gossip: { tags: { role: 'db' } } }));
 	agent.child.kill('SIGHUP');
-	await expect.poll(tags, SOON).toEqual({ w: '0', role: 'db', 'health-check': 'refused' });
+	await expect.poll(() => tags(), SOON).toEqual({ w: '0', role: 'db', 'health-check': 'refused' });
 	const service = createServer().listen(port, '127.0.0.1');
 	onTestFinished(() => void service.close());
-	await expect.poll(tags, SOON).toEqual({ w: '2', role: 'db' });
+	await expect.poll(() => tags(), SOON).toEqual({ w: '2', role: 'db' });
 });

@@ -46,7 +46,7 @@ function rss(): string {
 async function shrunk(target: Target, bytes: Uint8Array, randomSeed: number): Promise<Uint8Array> {
 	let best = bytes;
 	for (let size = best.length >> 1; size > 0; size >>= 1) {
-		for (let at = 0; at + size <= best.length; ) {
+		for (let at = 0; at + size <= best.length;) {
 			const tried = Uint8Array.from([...best.slice(0, at), ...best.slice(at + size)]);
 			if (await failure(target, tried, randomSeed)) best = tried;
 			else at += size;

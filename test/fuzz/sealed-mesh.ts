@@ -68,7 +68,7 @@ export class SealedMesh {
 		this.#lastStream += 2;
 		const stream = this.#lastStream;
 		this.#input(host, { type: 'accept', stream, from: OUTSIDER }, bytes);
-		for (let at = 0; at < bytes.length; ) {
+		for (let at = 0; at < bytes.length;) {
 			const end = at + 1 + randomBelow(random, bytes.length);
 			this.#input(host, { type: 'data', stream, bytes: bytes.slice(at, end) }, bytes);
 			at = end;

@@ -5,9 +5,9 @@ import { read } from '../support/manual.ts';
 
 const page = read('docs/stability.md');
 
-it('the package accepts Node.js 20.19', () => {
-	expect(page).toContain('Node.js 20.19 or newer');
-	expect(JSON.parse(read('package.json')).engines.node).toBe('>=20.19');
+it('the package accepts Node.js 26', () => {
+	expect(page).toContain('Node.js 26 or newer');
+	expect(JSON.parse(read('package.json')).engines.node).toBe('>=26');
 });
 
 it('the declarations are tested with TypeScript 5.4', () => {

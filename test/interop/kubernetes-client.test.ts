@@ -27,7 +27,7 @@ beforeEach(async () => {
 		packages: 'external',
 		format: 'esm',
 		platform: 'node',
-		target: 'node20.19',
+		target: 'node26',
 	});
 });
 
@@ -51,9 +51,9 @@ async function discover(...kubeconfig: readonly string[]): Promise<unknown> {
 	return JSON.parse((await promisify(execFile)(process.execPath, ['program.mjs', ...kubeconfig], options)).stdout);
 }
 
-it.runIf(hasPackages('version 2 of the Kubernetes client', 'kubernetes-client-2')).each([
-	[1, 'node_modules/@kubernetes/client-node'],
-	[2, 'test/tools/node_modules/kubernetes-client-2'],
+it.runIf(hasPackages('version 1 of the Kubernetes client', 'kubernetes-client-1')).each([
+	[1, 'test/tools/node_modules/kubernetes-client-1'],
+	[2, 'node_modules/@kubernetes/client-node'],
 ])('version %i supplies the certificate and token with which pods are found', async (_, path) => {
 	await symlink(join(root, path), client);
 	const cluster = await KubeCluster.start();
@@ -73,6 +73,6 @@ it.each([
 		await mkdir(client);
 		await writeFile(join(client, 'index.js'), code);
 	}
-	const text = expect.stringContaining(`client, which ${problem}: npm install @kubernetes/client-node@1`);
+	const text = expect.stringContaining(`client, which ${problem}: npm install @kubernetes/client-node`);
 	expect(await discover()).toEqual({ code: 'failed', text });
 });

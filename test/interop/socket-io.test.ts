@@ -69,7 +69,7 @@ describe.runIf(hasPackages('the Socket.IO adapter', 'socket.io', 'socket.io-clie
 				packages: 'external',
 				format: 'esm',
 				platform: 'node',
-				target: 'node20',
+				target: 'node26',
 			});
 			for (const name of ['a', 'b', 'c']) await startServer(name);
 		}, 90_000);

@@ -278,7 +278,7 @@ describe('the drain of a Kubernetes node with two of four pods, and a quorum of 
 	async function evict(service: Deployment, podsAtOnce: number): Promise<void> {
 		const release = withJobs(service, { quorum: 3 });
 		await service.start(release, 4);
-		for (const pods = service.names.slice(0, 2); pods.length > 0; ) {
+		for (const pods = service.names.slice(0, 2); pods.length > 0;) {
 			await service.stop(...pods.splice(0, podsAtOnce));
 			await service.cluster.sleep(20_000);
 			await service.start(release, podsAtOnce);

@@ -133,7 +133,7 @@ function violationsOf(recipe: Recipe, seed: number): Promise<string[]> {
 	return runCluster({ seed, onWarning: () => undefined }, async (cluster) => {
 		const service = new Service(cluster, recipe, seed);
 		for (let i = 0; i < 4; i++) await service.start();
-		for (const faults = [...FAULTS]; faults.length > 0; ) {
+		for (const faults = [...FAULTS]; faults.length > 0;) {
 			await cluster.sleep(service.below(3_000));
 			await faults.splice(service.below(faults.length), 1)[0]!(service, cluster);
 		}

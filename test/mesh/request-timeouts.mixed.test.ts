@@ -225,7 +225,7 @@ function burst({ ask }: Scene, count: number, ...call: Parameters<Scene['ask']>)
 }
 
 async function pollInLoop({ cluster, ask }: Scene, timeoutMs: number): Promise<void> {
-	for (const end = cluster.now + 30_000; cluster.now < end; ) await ask('hang', timeoutMs);
+	for (const end = cluster.now + 30_000; cluster.now < end;) await ask('hang', timeoutMs);
 }
 
 const HARMLESS: readonly Case[] = [

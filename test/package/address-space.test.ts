@@ -1,4 +1,4 @@
-// Commands and entry points under `ulimit -v` of 4 GB, in which WebAssembly cannot run.
+// Commands and entry points under `ulimit -v` of 4 GB.
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -42,13 +42,12 @@ describe.runIf(process.platform === 'linux')('with a limited address space', { t
 		expect(await run(BINARY, 'replay', 'test/golden/journals/format-2.lbj')).toContain('alive');
 	});
 
-	it('the entry points without HTTP load', async () => {
-		const imports = entryPoints.filter((name) => !name.endsWith('/http')).map((name) => `import '${name}';`);
+	it('the entry points load', async () => {
+		const imports = entryPoints.map((name) => `import '${name}';`);
 		expect(await runModule(`${imports.join('')} console.log('loaded');`)).toBe('loaded\n');
 	});
 
-	// Node.js 22 itself ends every such process whose ES modules import `node:http`.
-	it.skipIf(process.versions.node.startsWith('22.'))('`longbow-mesh/http` answers requests', async () => {
+	it('`longbow-mesh/http` answers requests', async () => {
 		const code = `
 			import { createMesh } from 'longbow-mesh';
 			import { createHandler } from 'longbow-mesh/http';

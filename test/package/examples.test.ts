@@ -16,7 +16,7 @@ const files = readdirSync(directory).filter((name) => name.endsWith('.ts'));
 
 /** The example and its services as one JavaScript module. */
 function asModule(name: string): string {
-	const options = { bundle: true, packages: 'external', format: 'esm', platform: 'node', target: 'node20.19' } as const;
+	const options = { bundle: true, packages: 'external', format: 'esm', platform: 'node', target: 'node26' } as const;
 	return buildSync({ ...options, entryPoints: [join(directory, `${name}.ts`)], write: false }).outputFiles[0]!.text;
 }
 

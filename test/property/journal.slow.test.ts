@@ -1,6 +1,6 @@
 // The journal of a simulated node replays to what the node showed, and any truncated or altered copy is handled.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { CliError } from '../../agent/cli/errors.ts';
 import { ViewJournal } from '../../agent/sim/view-journal.ts';
@@ -74,8 +74,8 @@ const lines = file.toString().trimEnd().split('\n');
 const fileOf = (all: readonly string[]) => Buffer.from(`${all.join('\n')}\n`);
 
 describe('a journal', () => {
-	it('replays the same events, and after each of them the same members, counters and explanations', () => {
-		fc.assert(
+	it('replays the same events, and after each of them the same members, counters and explanations', async () => {
+		await fc.assert(
 			fc.property(fc.integer(), fc.boolean(), (seed, streams) => {
 				const recorded = record(seed, streams);
 				expect(replayAll(recorded.file).events).toEqual(recorded.host.events);
@@ -97,7 +97,7 @@ describe('a journal', () => {
 		expect(file.includes('eu-1a')).toBe(true);
 	});
 
-	it('truncated at any byte, is still recognised and opens with all complete records', () => {
+	it('truncated at any byte, is still recognised and opens with all complete records', async () => {
 		const check = (length: number): void => {
 			const part = file.subarray(0, length);
 			expect(startsLikeJournal(part)).toBe(true);
@@ -116,11 +116,11 @@ describe('a journal', () => {
 		};
 		for (let length = 0; length < 2_500; length++) check(length);
 		check(file.indexOf('é') + 1);
-		fc.assert(fc.property(fc.nat(file.length - 2), check));
+		await fc.assert(fc.property(fc.nat(file.length - 2), check));
 	});
 
-	it('with one byte changed, either opens or is rejected with a message', () => {
-		fc.assert(
+	it('with one byte changed, either opens or is rejected with a message', async () => {
+		await fc.assert(
 			fc.property(fc.nat(file.length - 1), fc.integer({ min: 1, max: 127 }), (at, bits) => {
 				const changed = Buffer.from(file);
 				changed[at]! ^= bits;

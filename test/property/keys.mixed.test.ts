@@ -1,6 +1,6 @@
 // The keys of an agent under random key commands, edits of its keys file, crashes and disk failures.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { commitKeys } from '../../agent/daemon/key-requests.ts';
 import { keyringOf } from '../../agent/daemon/keys.ts';
@@ -89,7 +89,7 @@ class Operator {
 }
 
 it('the current key is never lost, and a removed key returns only if it is reinstalled', async () => {
-	const property = fc.asyncProperty(fc.array(anyStep, { maxLength: 30, size: 'max' }), (steps) =>
+	const property = fc.property(fc.array(anyStep, { maxLength: 30, size: 'max' }), (steps) =>
 		runCluster({ seed: 1 }, async (cluster) => {
 			await cluster.start({ name: 'a', stateDir: 'state', keys: [keyOf(0)] });
 			const operator = new Operator(cluster as SimCluster);

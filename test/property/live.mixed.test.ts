@@ -1,6 +1,6 @@
 // The live stream of simulated nodes: applying its deltas always reproduces the node's current snapshot.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
 	fold,
@@ -86,9 +86,9 @@ function watched(seed: number): { world: MachineWorld; source: StatusSource } {
 }
 
 describe('the live stream', () => {
-	it('reproduces the current snapshot from deltas', () => {
+	it('reproduces the current snapshot from deltas', async () => {
 		let deltas = 0;
-		fc.assert(
+		await fc.assert(
 			fc.property(fc.integer(), acts, (seed, list) => {
 				const { world, source } = watched(seed);
 				const view = new LiveView(source, ABOUT);

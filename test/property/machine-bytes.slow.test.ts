@@ -168,7 +168,7 @@ describe('arbitrary network input', () => {
 		for (let stream = 1_000_000; stream < 1_008_000; stream += 2) {
 			const bytes = randomBelow(random, 2) ? garbage(random) : mutated(random, sources.slice(0, 3));
 			feed(world, target, { type: 'accept', stream, from: INJECTOR_ADDRESS }, bytes);
-			for (let at = 0; at < bytes.length; ) {
+			for (let at = 0; at < bytes.length;) {
 				const end = at + 1 + randomBelow(random, bytes.length);
 				feed(world, target, { type: 'data', stream, bytes: bytes.slice(at, end) }, bytes);
 				at = end;

@@ -1,6 +1,6 @@
 // Member updates form a join-semilattice, so neither their order nor their repetition matters.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { seededRandom, utf8 } from '../../src/base/index.ts';
 import {
@@ -104,8 +104,8 @@ function inTwoOrders(updates: fc.Arbitrary<Update[]>): fc.Arbitrary<readonly [Up
 }
 
 describe('merging is commutative and idempotent', () => {
-	it('updates about known members give the same view and digest in any order', () => {
-		fc.assert(
+	it('updates about known members give the same view and digest in any order', async () => {
+		await fc.assert(
 			fc.property(
 				inTwoOrders(fc.array(updateOf(['alive', 'alive', 'suspect', 'dead', 'left']), { maxLength: 12 })),
 				([one, other]) => {
@@ -116,14 +116,14 @@ describe('merging is commutative and idempotent', () => {
 		);
 	});
 
-	it('updates about unknown members give the same live members and digest in any order', () => {
+	it('updates about unknown members give the same live members and digest in any order', async () => {
 		// An accuser has seen the member alive at that incarnation, so include that update too.
 		const closed = fc
 			.array(updateOf(['alive', 'suspect', 'dead', 'left']), { maxLength: 8 })
 			.map((items) =>
 				items.flatMap((item): Update[] => (item.state === 'alive' ? [item] : [item, { ...item, state: 'alive' }])),
 			);
-		fc.assert(
+		await fc.assert(
 			fc.property(inTwoOrders(closed), ([one, other]) => {
 				expect(liveSnapshot(viewOf(other, []))).toEqual(liveSnapshot(viewOf(one, [])));
 			}),
@@ -131,8 +131,8 @@ describe('merging is commutative and idempotent', () => {
 		);
 	});
 
-	it('the view holds the maximum state and the maximum payload of each member', () => {
-		fc.assert(
+	it('the view holds the maximum state and the maximum payload of each member', async () => {
+		await fc.assert(
 			fc.property(fc.array(updateOf(['alive', 'suspect', 'dead', 'left']), { maxLength: 12 }), (updates) => {
 				const machine = viewOf(updates, SUBJECTS);
 				for (const name of SUBJECTS) {

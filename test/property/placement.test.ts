@@ -1,6 +1,6 @@
 // Properties of group rings and spread placement.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { createHashRing, placementOf, type RingView, weightOf } from '../../src/ring/index.ts';
 import { MemberTable, spreadOrder } from '../support/placements.ts';
@@ -33,7 +33,7 @@ function specified(table: MemberTable, count: number): string[][] {
 	return ownersOn(ring, ring.size).map((names) => spreadOrder(names, zoneOf).slice(0, count));
 }
 
-it('follows the specification through any changes, and a snapshot keeps the earlier placement', () => {
+it('follows the specification through any changes, and a snapshot keeps the earlier placement', async () => {
 	const changes = fc.array(fc.tuple(fc.nat(24), fc.option(tags, { nil: undefined })), { minLength: 1, maxLength: 3 });
 	const property = fc.property(members, changes, counts, (list, steps, count) => {
 		const { table, placement } = setUp(list);
@@ -46,7 +46,7 @@ it('follows the specification through any changes, and a snapshot keeps the earl
 			if (snapshot.isCurrent()) expect(after).toEqual(before);
 		}
 	});
-	fc.assert(property, RUNS);
+	await fc.assert(property, RUNS);
 });
 
 it.each([10, 3_000])('follows the specification after %d changes that nothing has read', (changes) => {
@@ -65,7 +65,7 @@ it('follows the specification with several very small zones', () => {
 	for (const count of [2, 3, 7]) expect(ownersOn(placement.ring, count)).toEqual(specified(table, count));
 });
 
-it('keeps the owner, and uses distinct zones whenever there are enough', () => {
+it('keeps the owner, and uses distinct zones whenever there are enough', async () => {
 	const property = fc.property(members, counts, (list, count) => {
 		const { placement, zoneOf } = setUp(list);
 		const zones = new Set(placement.members.filter((member) => weightOf(member) > 0).map(({ name }) => zoneOf(name)));
@@ -75,10 +75,10 @@ it('keeps the owner, and uses distinct zones whenever there are enough', () => {
 			expect(new Set(replicas.map(zoneOf)).size).toBe(Math.min(count, zones.size));
 		}
 	});
-	fc.assert(property, RUNS);
+	await fc.assert(property, RUNS);
 });
 
-it('changes at most one replica of a key when a member joins, and only to that member', () => {
+it('changes at most one replica of a key when a member joins, and only to that member', async () => {
 	const property = fc.property(members, zone, counts, (list, joined, count) => {
 		const { table, placement } = setUp(list);
 		const before = ownersOn(placement.ring, count);
@@ -88,5 +88,5 @@ it('changes at most one replica of a key when a member joins, and only to that m
 			expect(before[i]!.filter((name) => !after.includes(name)).length).toBeLessThanOrEqual(1);
 		}
 	});
-	fc.assert(property, RUNS);
+	await fc.assert(property, RUNS);
 });

@@ -1,6 +1,6 @@
 // A short run of `npm run fuzz -- --target requests`: generated requests for every gRPC method, action and HTTP route.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, beforeAll, it } from 'vitest';
 import { checkEndpoint, ENDPOINTS } from '../fuzz/requests/property.ts';
 import { type Servers, startServers } from '../fuzz/requests/servers.ts';

@@ -1,6 +1,6 @@
 // Properties of the ring: a pure function of the set of members, and a change moves only the keys it must.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { createHashRing, type HashRing } from '../../src/ring/index.ts';
 
@@ -29,8 +29,8 @@ function owners(ring: HashRing): (string | undefined)[] {
 }
 
 describe('ring ownership', () => {
-	it('depends only on the final members and weights, not on their history', () => {
-		fc.assert(
+	it('depends only on the final members and weights, not on their history', async () => {
+		await fc.assert(
 			fc.property(fc.array(event, { maxLength: 40 }), (history) => {
 				const ring = createHashRing();
 				const set = new Map<string, number>();
@@ -54,8 +54,8 @@ describe('ring ownership', () => {
 		);
 	});
 
-	it('every key has an owner, and owners are distinct members', () => {
-		fc.assert(
+	it('every key has an owner, and owners are distinct members', async () => {
+		await fc.assert(
 			fc.property(members, fc.integer({ min: 1, max: 16 }), (weights, count) => {
 				const ring = ringOf(Object.entries(weights));
 				for (const key of KEYS.slice(0, 200)) {
@@ -69,8 +69,8 @@ describe('ring ownership', () => {
 		);
 	});
 
-	it("a removal moves only the removed member's keys, and an addition moves keys only to the new member", () => {
-		fc.assert(
+	it("a removal moves only the removed member's keys, and an addition moves keys only to the new member", async () => {
+		await fc.assert(
 			fc.property(members, name, fc.integer({ min: 1, max: 8 }), (weights, changed, value) => {
 				const without = ringOf(Object.entries(weights).filter(([member]) => member !== changed));
 				if (without.size === 0) return;
@@ -85,8 +85,8 @@ describe('ring ownership', () => {
 		);
 	});
 
-	it('raising a weight moves keys only to that member', () => {
-		fc.assert(
+	it('raising a weight moves keys only to that member', async () => {
+		await fc.assert(
 			fc.property(members, name, fc.integer({ min: 1, max: 4 }), (weights, changed, value) => {
 				const ring = ringOf(Object.entries(weights));
 				ring.add(changed, value);
@@ -99,8 +99,8 @@ describe('ring ownership', () => {
 	});
 });
 
-it('shares follow the weights within 40 % of the fair share and add up to one', () => {
-	fc.assert(
+it('shares follow the weights within 40 % of the fair share and add up to one', async () => {
+	await fc.assert(
 		fc.property(members, (weights) => {
 			const ring = ringOf(Object.entries(weights));
 			const total = Object.values(weights).reduce((sum, value) => sum + value, 0);
@@ -115,9 +115,9 @@ it('shares follow the weights within 40 % of the fair share and add up to one', 
 	);
 });
 
-it('fingerprints are equal exactly when the sets are', () => {
+it('fingerprints are equal exactly when the sets are', async () => {
 	const set = fc.dictionary(name, weight, { maxKeys: 6, noNullPrototype: true });
-	fc.assert(
+	await fc.assert(
 		fc.property(set, set, (a, b) => {
 			const same = JSON.stringify(Object.entries(a).sort()) === JSON.stringify(Object.entries(b).sort());
 			expect(ringOf(Object.entries(a)).fingerprint === ringOf(Object.entries(b)).fingerprint).toBe(same);
@@ -126,9 +126,9 @@ it('fingerprints are equal exactly when the sets are', () => {
 });
 
 describe('heirs', () => {
-	it('predicts exactly the gains from removing the member', () => {
+	it('predicts exactly the gains from removing the member', async () => {
 		const any = fc.dictionary(name, weight, { minKeys: 1, maxKeys: 10, noNullPrototype: true });
-		fc.assert(
+		await fc.assert(
 			fc.property(any, (weights) => {
 				const ring = ringOf(Object.entries(weights));
 				const short = new Map(ring.takeovers().map(({ member, ...rest }) => [member, rest]));

@@ -1,6 +1,6 @@
 // Properties of routing: a key is routed to its ring owners, with degraded members and then suspects last.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { createHashRing, placementOf } from '../../src/ring/index.ts';
 import { responsible } from '../../src/ring/routing.ts';
@@ -19,8 +19,8 @@ const count = fc.oneof(fc.integer({ min: 1, max: 14 }), fc.constant(Number.POSIT
 
 it.each(casesOfSuite([undefined, 'zone']))(
 	'returns up to count owners in order, healthy ones first and suspects last, spread by %s',
-	(spread) => {
-		fc.assert(
+	async (spread) => {
+		await fc.assert(
 			fc.property(members, fc.string(), count, (all, key, wanted) => {
 				const ring = createHashRing();
 				const known = new Map<string, Member>();

@@ -1,6 +1,6 @@
 // The Serf delegate tolerates arbitrary bytes, and its regular expressions agree with RegExp.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { SerfClocks, SerfDelegate } from '../../src/serf/index.ts';
 import { matches } from '../../src/serf/regexp.ts';
@@ -56,8 +56,8 @@ const { pattern } = fc.letrec<{ pattern: string; piece: string }>((tie) => ({
 }));
 
 describe('serf regular expressions', () => {
-	it('match like RegExp', () => {
-		fc.assert(
+	it('match like RegExp', async () => {
+		await fc.assert(
 			fc.property(
 				pattern,
 				fc.string({ unit: fc.constantFrom('a', 'b', 'c', '1', '.', '\n'), maxLength: 8 }),
@@ -70,8 +70,8 @@ describe('serf regular expressions', () => {
 		);
 	});
 
-	it('return a result or throw UnsupportedPattern for any pattern', () => {
-		fc.assert(
+	it('return a result or throw UnsupportedPattern for any pattern', async () => {
+		await fc.assert(
 			fc.property(fc.string({ unit: 'binary' }), fc.string(), (p, text) => {
 				try {
 					expect(typeof matches(p, text)).toBe('boolean');
@@ -85,9 +85,9 @@ describe('serf regular expressions', () => {
 });
 
 describe('serf delegate', () => {
-	it('does not throw on arbitrary bytes', () => {
+	it('does not throw on arbitrary bytes', async () => {
 		const serf = attached();
-		fc.assert(
+		await fc.assert(
 			fc.property(fc.nat({ max: 10 }), fc.uint8Array(), (type, rest) => {
 				const body = Uint8Array.of(type, ...rest);
 				serf.userMessage(body, undefined);
@@ -97,14 +97,14 @@ describe('serf delegate', () => {
 		);
 	});
 
-	it('does not throw on corrupted real messages', () => {
+	it('does not throw on corrupted real messages', async () => {
 		const { vectors = [], captured = [] } = vectorFile('serf') as object as {
 			vectors?: { hex: string }[];
 			captured?: { hex: string }[];
 		};
 		const messages = [...vectors, ...captured].map(({ hex }) => Uint8Array.from(Buffer.from(hex, 'hex')));
 		const serf = attached();
-		fc.assert(
+		await fc.assert(
 			fc.property(fc.constantFrom(...messages), fc.nat(), fc.nat({ max: 255 }), fc.nat(), (message, at, byte, cut) => {
 				const damaged = message.slice(0, 1 + (cut % (2 * message.length)));
 				damaged[at % damaged.length] = byte;

@@ -1,6 +1,6 @@
 // Packets: arbitrary bytes are decoded or rejected, messages round-trip, and no packet exceeds its size limit.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type ByteRange, randomBelow, seededRandom, utf8 } from '../../src/base/index.ts';
 import { type Identity, IdentityPool, type PacketHandler, type ViewDigest } from '../../src/swim/index.ts';
@@ -100,10 +100,10 @@ describe('any bytes', () => {
 		});
 	};
 
-	it('are decoded or rejected: 120,000 mutated packets', () => {
+	it('are decoded or rejected: 120,000 mutated packets', async () => {
 		const corpus = samples();
 		const toucher = new Toucher();
-		fc.assert(
+		await fc.assert(
 			fc.property(fc.integer(), (seed) => {
 				const random = seededRandom(seed);
 				const below = (limit: number): number => randomBelow(random, limit);
@@ -122,14 +122,14 @@ describe('any bytes', () => {
 		expect(toucher.calls).toBeGreaterThan(60_000);
 	});
 
-	it('are decoded or rejected: random bytes after every type byte, in every layer', () => {
+	it('are decoded or rejected: random bytes after every type byte, in every layer', async () => {
 		const keyring = new Keyring([new Uint8Array(16)], { nonce: () => new Uint8Array(12) });
 		const codecs = [
 			codec,
 			createCodec({ packetBytes: 1_400, label: 'x' }),
 			createCodec({ packetBytes: 1_400, keyring, verifyIncoming: false }),
 		];
-		fc.assert(
+		await fc.assert(
 			fc.property(fc.nat(255), fc.uint8Array({ maxLength: 80 }), fc.constantFrom(...codecs), (type, noise, using) => {
 				for (const head of [[type], [7, 1, 0, 1 + noise.length, type], [0xf4, 1, 0x78, type]]) {
 					using.readPacket(Uint8Array.from([...head, ...noise]), new Toucher());
@@ -141,7 +141,7 @@ describe('any bytes', () => {
 });
 
 describe('round trips', () => {
-	it('each message alone and all of them together, through every layer', () => {
+	it('each message alone and all of them together, through every layer', async () => {
 		const keyring = new Keyring([new Uint8Array(16)]);
 		const codecs = [{}, { label: 'blue' }, { keyring }, { label: 'blue', keyring, compress: true }].map((options) =>
 			createCodec({ packetBytes: 9_000, ...options }),
@@ -156,7 +156,7 @@ describe('round trips', () => {
 			nack: fc.boolean(),
 		});
 		const payload = fc.option(fc.uint8Array({ maxLength: 300 }), { nil: undefined });
-		fc.assert(
+		await fc.assert(
 			fc.property(message, payload, fc.constantFrom(...codecs), fc.boolean(), (m, payload, using, crc) => {
 				const lb = m.digest ? { lb: { version: 1, ...m.digest } } : {};
 				const accusation = { From: m.from, Incarnation: m.incarnation, Node: m.name };
@@ -201,8 +201,8 @@ describe('round trips', () => {
 		);
 	});
 
-	it('TCP ping requests and their results', () => {
-		fc.assert(
+	it('TCP ping requests and their results', async () => {
+		await fc.assert(
 			fc.property(
 				uint32,
 				identity,
@@ -221,11 +221,11 @@ describe('round trips', () => {
 		);
 	});
 
-	it('state transfer requests and pages', () => {
+	it('state transfer requests and pages', async () => {
 		const sums = fc.array(uint32, { minLength: 256, maxLength: 256 });
 		const sixteen = fc.uint8Array({ minLength: 16, maxLength: 16 });
 		const arguments_ = fc.tuple(uint32, uint32, sums, sixteen, fc.boolean(), fc.boolean(), fc.array(identity));
-		fc.assert(
+		await fc.assert(
 			fc.property(arguments_, ([nonce, cursor, sums, differs, end, push, members]) => {
 				const packet = codec.packet();
 				packet.syncRequest(nonce, cursor, Uint32Array.from(sums));
@@ -248,7 +248,7 @@ describe('round trips', () => {
 		);
 	});
 
-	it('in any order of keys, among any unknown keys and values', () => {
+	it('in any order of keys, among any unknown keys and values', async () => {
 		const known = fc.record({
 			Addr: fc.uint8Array(),
 			Node: fc.uint8Array(),
@@ -262,34 +262,39 @@ describe('round trips', () => {
 			fc.oneof(fc.nat(), fc.boolean(), fc.constant(null), fc.uint8Array({ maxLength: 300 }), fc.array(fc.nat())),
 			{ maxKeys: 20 },
 		);
-		fc.assert(
-			fc.property(known, unknown, fc.infiniteStream(fc.nat()), (known, unknown, order) => {
-				const entries = Object.entries({ ...unknown, ...known })
-					.map(([key, value]) => ({ key, value, rank: order.next().value }))
-					.sort((a, b) => a.rank - b.rank);
-				const writer = new MsgpackWriter();
-				writer.byte(4);
-				writer.mapHeader(entries.length);
-				for (const { key, value } of entries) {
-					writer.str(utf8(key));
-					writeAny(writer, value);
-				}
-				const record = read(writer.copy());
-				expect(record.rejects).toEqual([]);
-				expect(record.messages[0]!.fields).toMatchObject({
-					Addr: hex(known.Addr),
-					Incarnation: known.Incarnation,
-					Meta: '',
-					Port: known.Port,
-					Vsn: '',
-				});
-			}),
+		await fc.assert(
+			fc.property(
+				known,
+				unknown,
+				fc.iterator(fc.nat(), { minLength: Number.POSITIVE_INFINITY }),
+				(known, unknown, order) => {
+					const entries = Object.entries({ ...unknown, ...known })
+						.map(([key, value]) => ({ key, value, rank: order.next().value! }))
+						.sort((a, b) => a.rank - b.rank);
+					const writer = new MsgpackWriter();
+					writer.byte(4);
+					writer.mapHeader(entries.length);
+					for (const { key, value } of entries) {
+						writer.str(utf8(key));
+						writeAny(writer, value);
+					}
+					const record = read(writer.copy());
+					expect(record.rejects).toEqual([]);
+					expect(record.messages[0]!.fields).toMatchObject({
+						Addr: hex(known.Addr),
+						Incarnation: known.Incarnation,
+						Meta: '',
+						Port: known.Port,
+						Vsn: '',
+					});
+				},
+			),
 			{ numRuns: 300 },
 		);
 	});
 });
 
-it('a finished packet never exceeds packetBytes nor 127 parts', () => {
+it('a finished packet never exceeds packetBytes nor 127 parts', async () => {
 	const keyring = new Keyring([new Uint8Array(16)]);
 	const options = fc.record({
 		packetBytes: fc.integer({ min: 508, max: 3_000 }),
@@ -298,7 +303,7 @@ it('a finished packet never exceeds packetBytes nor 127 parts', () => {
 		compress: fc.boolean(),
 	});
 	const sizes = fc.array(fc.integer({ min: 1, max: 400 }), { maxLength: 200 });
-	fc.assert(
+	await fc.assert(
 		fc.property(options, sizes, fc.integer({ min: 1, max: 400 }), fc.boolean(), (options, sizes, largest, crc) => {
 			const using = createCodec(options);
 			const packet = using.packet();
@@ -332,13 +337,13 @@ function writeAny(writer: MsgpackWriter, value: unknown): void {
 	} else writer.nil();
 }
 
-it('no packet of ours, encrypted or not, is mistaken for one of the original Longbow', () => {
+it('no packet of ours, encrypted or not, is mistaken for one of the original Longbow', async () => {
 	const nonce = fc.uint8Array({ minLength: 12, maxLength: 12 });
 	// Half of the nonces start like the original's header, to exercise the later checks.
 	const likeness = fc
 		.tuple(fc.constantFrom(0, 1), nonce)
 		.map(([flags, rest]) => Uint8Array.of(flags, ...rest.slice(1)));
-	fc.assert(
+	await fc.assert(
 		fc.property(fc.oneof(nonce, likeness), identity, uint32, fc.boolean(), (bytes, member, number, isEncrypted) => {
 			const keyring = isEncrypted ? new Keyring([new Uint8Array(16)], { nonce: () => bytes }) : undefined;
 			const packet = createCodec({ packetBytes: 1_400, keyring }).packet();

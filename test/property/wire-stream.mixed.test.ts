@@ -1,6 +1,6 @@
 // Stream decoding gives the same messages or WireError under any chunking, with bounded memory.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { sameBytes } from '../../src/base/index.ts';
 import { type PushPullNode, WireError } from '../../src/swim/index.ts';
@@ -94,8 +94,8 @@ const VERSION_BIT = 5 * 8;
 const cuts = fc.array(fc.nat(), { maxLength: 30 });
 
 describe('streams', () => {
-	it('give the same messages under any chunking', () => {
-		fc.assert(
+	it('give the same messages under any chunking', async () => {
+		await fc.assert(
 			fc.property(options, message, cuts, (options, message, cuts) => {
 				expect(read(options, write(options, message), cuts)).toEqual([message]);
 			}),
@@ -103,9 +103,9 @@ describe('streams', () => {
 		);
 	});
 
-	it('give messages or a WireError for any bytes, the same under any chunking', () => {
+	it('give messages or a WireError for any bytes, the same under any chunking', async () => {
 		const stream = fc.tuple(fc.constantFrom(0, 2, 6, 8, 9, 10, 13, 244), anyBytes(80));
-		fc.assert(
+		await fc.assert(
 			fc.property(options, stream, cuts, (options, [type, rest], cuts) => {
 				const bytes = Uint8Array.of(type, ...rest);
 				expect(outcome(() => read(options, bytes, cuts))).toEqual(outcome(() => read(options, bytes, [])));
@@ -114,9 +114,9 @@ describe('streams', () => {
 		);
 	});
 
-	it('give messages or a WireError for a mutated message, the same under any chunking', () => {
+	it('give messages or a WireError for a mutated message, the same under any chunking', async () => {
 		const mutations = fc.array(fc.tuple(fc.nat(), fc.nat({ max: 255 })), { minLength: 1, maxLength: 4 });
-		fc.assert(
+		await fc.assert(
 			fc.property(options, message, mutations, cuts, (options, message, mutations, cuts) => {
 				const bytes = write(options, message).slice();
 				for (const [place, value] of mutations) bytes[place % bytes.length] = value;
@@ -126,8 +126,8 @@ describe('streams', () => {
 		);
 	});
 
-	it('never authenticate a message with one flipped bit', () => {
-		fc.assert(
+	it('never authenticate a message with one flipped bit', async () => {
+		await fc.assert(
 			fc.property(message, fc.nat(), (message, place) => {
 				const options = { verifyIncoming: true, verifyOutgoing: true, compress: true, keyring, limits: WIRE_LIMITS };
 				const bytes = write(options, message).slice();
@@ -145,8 +145,8 @@ describe('streams', () => {
 });
 
 describe('envelopes', () => {
-	it('decrypt only with the same additional data', () => {
-		fc.assert(
+	it('decrypt only with the same additional data', async () => {
+		await fc.assert(
 			fc.property(anyBytes(500), anyBytes(20), anyBytes(20), (plain, aad, other) => {
 				const envelope = keyring.seal(plain, aad);
 				expect(keyring.open(envelope, aad)).toEqual(plain);
@@ -155,16 +155,16 @@ describe('envelopes', () => {
 		);
 	});
 
-	it('throw only WireError for arbitrary bytes', () => {
-		fc.assert(fc.property(anyBytes(100), (bytes) => void outcome(() => keyring.open(bytes, bytes))));
+	it('throw only WireError for arbitrary bytes', async () => {
+		await fc.assert(fc.property(anyBytes(100), (bytes) => void outcome(() => keyring.open(bytes, bytes))));
 	});
 });
 
 describe('LZW', () => {
 	const symbols = fc.tuple(fc.constantFrom(1, 3, 15, 255), anyBytes(6_000));
 
-	it('round-trips, and enforces the exact output limit', () => {
-		fc.assert(
+	it('round-trips, and enforces the exact output limit', async () => {
+		await fc.assert(
 			fc.property(symbols, ([mask, bytes]) => {
 				const input = bytes.map((byte) => byte & mask);
 				const compressed = compress(input);
@@ -174,8 +174,8 @@ describe('LZW', () => {
 		);
 	});
 
-	it('gives bytes within the limit or a WireError for any bytes', () => {
-		fc.assert(
+	it('gives bytes within the limit or a WireError for any bytes', async () => {
+		await fc.assert(
 			fc.property(anyBytes(300), fc.nat({ max: 2_000 }), (bytes, limit) => {
 				const result = outcome(() => decompress(bytes, limit));
 				if (!(result instanceof Uint8Array)) return;
@@ -188,10 +188,10 @@ describe('LZW', () => {
 });
 
 describe('tags', () => {
-	it('round-trip, and decode from arbitrary bytes without throwing', () => {
-		fc.assert(fc.property(anyBytes(512), (meta) => void decodeTags(meta)));
+	it('round-trip, and decode from arbitrary bytes without throwing', async () => {
+		await fc.assert(fc.property(anyBytes(512), (meta) => void decodeTags(meta)));
 		const tags = fc.dictionary(fc.string({ maxLength: 40 }), fc.string({ maxLength: 40 }), { maxKeys: 4 });
-		fc.assert(
+		await fc.assert(
 			fc.property(tags, (tags) => {
 				expect(Object.entries(decodeTags(encodeTags(tags))).sort()).toEqual(Object.entries(tags).sort());
 			}),

@@ -1,6 +1,6 @@
 // Keys are placed as in the release, so that the members of a mixed cluster agree on every owner.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Group } from '../../src/mesh/index.ts';
 import { createHashRing, type RingView } from '../../src/ring/index.ts';
@@ -45,13 +45,13 @@ it('a ring and its clones have the same owners after any changes', async () => {
 		};
 		expect(placements(createHashRing)).toEqual(placements(released.createHashRing));
 	});
-	fc.assert(property, { numRuns: 15 });
+	await fc.assert(property, { numRuns: 15 });
 });
 
 it('nodes route and place replicas alike, also around a suspect', async () => {
 	const released = await importEntryPoint<{ runCluster: typeof runCluster }>(release, '/testing');
 	const members = fc.uniqueArray(member, { selector: ({ name }) => name, minLength: 2, maxLength: 7 });
-	const property = fc.asyncProperty(members, keys, async (options, sample) => {
+	const property = fc.property(members, keys, async (options, sample) => {
 		const names = (group: Group): unknown[] =>
 			sample.map((key) => [
 				group.owns(key),

@@ -117,7 +117,7 @@ class Pair {
 	#converse(first: readonly Uint8Array[]): boolean {
 		let isOver = false;
 		let to: 0 | 1 = 1;
-		for (let pending = first; pending.length > 0; ) {
+		for (let pending = first; pending.length > 0;) {
 			const machine = to === 0 ? this.#requester : this.#responder;
 			const from = addressOf(1 - to);
 			const answers: Uint8Array[] = [];

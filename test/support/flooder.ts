@@ -43,7 +43,7 @@ export async function flood({ from, ports, perSecond, seconds }: Flood): Promise
 		if (!error) sent++;
 	};
 	const begunAt = performance.now();
-	for (let made = 0; ; ) {
+	for (let made = 0; ;) {
 		const elapsed = (performance.now() - begunAt) / 1_000;
 		if (elapsed >= seconds) break;
 		// Send the packets that are due, but limit the burst after a stall to 50 ms worth.

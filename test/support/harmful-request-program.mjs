@@ -13,7 +13,7 @@ const HARMS = {
 			}),
 		),
 	'an exhausted heap': () => {
-		for (const kept = []; ; ) kept.push(new Array(100_000).fill(0));
+		for (const kept = []; ;) kept.push(new Array(100_000).fill(0));
 	},
 	// Unlike a loop, it leaves the CPU to the other tests.
 	'a blocked event loop': () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0),

@@ -6,7 +6,7 @@ import { DEFAULT_DURATION_MS, drawRun, type SimulateOptions } from '../../src/si
 /** Searches consecutive seeds for a run that violates an invariant. */
 export function hunt(options: HuntOptions = {}): HuntReport {
 	const steps = hunting(options);
-	for (let proceed: boolean | undefined; ; ) {
+	for (let proceed: boolean | undefined; ;) {
 		const { value, done } = steps.next(proceed);
 		if (done) return value;
 		proceed = !options.isOver?.();

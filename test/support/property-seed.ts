@@ -1,6 +1,6 @@
 // Gives all properties one seed, so that a run can be repeated. LONGBOW_TEST_SEED selects another.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const seed = process.env.LONGBOW_TEST_SEED || '1';
 if (!/^-?\d{1,10}$/.test(seed)) {

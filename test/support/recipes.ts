@@ -23,7 +23,7 @@ export async function buildRecipe(path: string, versions?: Readonly<Record<strin
 		...(versions ? withVersions(versions) : { packages: 'external' }),
 		format: 'esm',
 		platform: 'node',
-		target: 'node20.19',
+		target: 'node26',
 		tsconfigRaw: { compilerOptions: { experimentalDecorators: true } },
 		plugins: [
 			{

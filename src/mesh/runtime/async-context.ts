@@ -6,7 +6,7 @@ const root = createResource();
 
 /**
  * Calls the function in the async context in which the library was loaded. Each call gets a resource of its own,
- * because before Node.js 24, `enterWith` changes the current resource permanently.
+ * because with `--no-async-context-frame`, `enterWith` changes the current resource permanently.
  */
 export function detached<T>(call: () => T): T {
 	return root.runInAsyncScope(createResource).runInAsyncScope(call);

@@ -2,7 +2,7 @@
 //
 // A handler that awaits `leave` and one that only calls it need opposite treatment, and only the engine can tell them
 // apart: its async stack trace follows a promise to whatever awaits it, as long as each promise has a single reaction.
-// `AsyncLocalStorage` would find only the caller, and slows down every promise of the process on Node.js 20.
+// `AsyncLocalStorage` would find only the caller.
 
 let count = 0;
 

@@ -21,7 +21,7 @@ export function eager(call: () => unknown): () => unknown {
 }
 
 export class TracingChannel<Name extends keyof TraceContexts> {
-	readonly #events: NodeTracingChannel<unknown, TraceContexts[Name]>;
+	readonly #events: NodeTracingChannel<object, TraceContexts[Name]>;
 
 	constructor(name: Name) {
 		this.#events = tracingChannel(name);

@@ -6,15 +6,15 @@ import type { Finding, Text } from './finding.ts';
 const ADVICE: Readonly<Record<OneSocketReason, { readonly cause: string; readonly remedy: Text }>> = {
 	option: {
 		cause: 'udpSockets is 1',
-		remedy: [{ setting: 'udpSockets', value: UDP_SOCKETS_MAX }, ', on Linux with Node.js 22.12 or later'],
+		remedy: [{ setting: 'udpSockets', value: UDP_SOCKETS_MAX }, ', with Node.js on Linux'],
 	},
 	system: {
 		cause: 'only Linux spreads the packets of a port over several sockets',
-		remedy: 'run this node on Linux, with Node.js 22.12 or later',
+		remedy: 'run this node on Linux, with Node.js',
 	},
 	runtime: {
-		cause: 'several sockets need Node.js 22.12 or later, and not Bun or Deno',
-		remedy: 'run this node on a current version of Node.js',
+		cause: 'Bun and Deno do not support several',
+		remedy: 'run this node on Node.js',
 	},
 	nodes: {
 		cause: `only ${GROUPS_PER_PROCESS} nodes of a process get several sockets`,

@@ -31,7 +31,7 @@ export function pingStream(codec: Codec, to: Address, name: string, waitMs: numb
 			connected = true;
 			socket.write(codec.streamPing('dialer', SEQ_NO, utf8(name)));
 		});
-		socket.on('data', (bytes) => {
+		socket.on('data', (bytes: Buffer) => {
 			try {
 				decoder.push(bytes);
 			} catch (error) {

@@ -26,7 +26,7 @@ async function listening(server: Server): Promise<string> {
 function answering(answer: (stream: ServerHttp2Stream) => void): Promise<string> {
 	const server = createHttp2Server();
 	server.on('session', (session) => closers.push(() => session.destroy()));
-	server.on('stream', (stream) => {
+	server.on('stream', (stream: ServerHttp2Stream) => {
 		stream.on('error', () => undefined); // the caller may cut it off
 		answer(stream);
 	});
@@ -88,7 +88,7 @@ describe('messages', () => {
 		let seen: Record<string, unknown> = {};
 		const server = createHttp2Server();
 		server.on('session', (session) => closers.push(() => session.destroy()));
-		server.on('stream', (stream, headers) => {
+		server.on('stream', (stream: ServerHttp2Stream, headers) => {
 			seen = headers;
 			stream.respond({ ...HEAD, 'grpc-status': '0' }, { endStream: true });
 		});
@@ -221,7 +221,7 @@ describe('an unresponsive server', () => {
 			session.on('ping', () => pings++);
 			closers.push(() => session.destroy());
 		});
-		server.on('stream', (opened) => {
+		server.on('stream', (opened: ServerHttp2Stream) => {
 			stream = opened;
 			opened.respond(HEAD, { waitForTrailers: true });
 			opened.on('wantTrailers', () => opened.sendTrailers({ 'grpc-status': '0' }));
@@ -276,7 +276,7 @@ describe('a connection', () => {
 			sessions.push(session);
 			closers.push(() => session.destroy());
 		});
-		server.on('stream', (stream) => {
+		server.on('stream', (stream: ServerHttp2Stream) => {
 			stream.respond(HEAD, { waitForTrailers: true });
 			stream.on('wantTrailers', () => stream.sendTrailers({ 'grpc-status': '0' }));
 			stream.end(framed('yes'));

@@ -120,7 +120,7 @@ describe('viewers of a playback', () => {
 		const { address } = server;
 		const abort = new AbortController();
 		const response = await fetch(`http://${address}/api/v1/live`, { signal: abort.signal });
-		const reader = (response.body as ReadableStream<Uint8Array>).pipeThrough(new TextDecoderStream()).getReader();
+		const reader = response.body!.pipeThrough(new TextDecoderStream()).getReader();
 		let text = '';
 		const names = (): string[] =>
 			Array.from(text.matchAll(/event: snapshot\n.*\n.*?"node":\{"name":"(\w)"/g), ([, n]) => n ?? '');

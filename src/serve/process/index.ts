@@ -1,5 +1,4 @@
 // process: the version and files of this package, and facts about the running process.
 
 export { processFacts } from './facts.ts';
-export { preloadFetchClasses } from './fetch-classes.ts';
 export { DASHBOARD, VERSION } from './version.ts';

@@ -1,12 +1,12 @@
 // Tests the encoding of probe results and their statistics.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MARKS, markRttMs, probeFigures, probeMark } from './probe-mark.ts';
 
 describe('probeMark', () => {
-	it('encodes round-trip times from 0.05 ms to 3 s with at most 8 % error', () => {
-		fc.assert(
+	it('encodes round-trip times from 0.05 ms to 3 s with at most 8 % error', async () => {
+		await fc.assert(
 			fc.property(fc.double({ min: 0.05, max: 3_000, noNaN: true }), (rttMs) => {
 				const kept = markRttMs(probeMark('direct', rttMs)) as number;
 				expect(Math.abs(kept / rttMs - 1)).toBeLessThan(0.08);
@@ -14,8 +14,8 @@ describe('probeMark', () => {
 		);
 	});
 
-	it('encodes a round-trip time as one character that needs no JSON escape and is not reserved', () => {
-		fc.assert(
+	it('encodes a round-trip time as one character that needs no JSON escape and is not reserved', async () => {
+		await fc.assert(
 			fc.property(fc.double({ min: 0, max: 1e9, noNaN: true }), (rttMs) => {
 				const mark = probeMark('late', rttMs);
 				expect(JSON.stringify(mark)).toHaveLength(3);

@@ -4,15 +4,7 @@ import { countText } from '../../base/index.ts';
 
 /** Which rule the verdict comes from. */
 export type VerdictKind =
-	| 'loading'
-	| 'disconnected'
-	| 'split'
-	| 'starting'
-	| 'alone'
-	| 'not-alive'
-	| 'views-differ'
-	| 'slow'
-	| 'well';
+	'loading' | 'disconnected' | 'split' | 'starting' | 'alone' | 'not-alive' | 'views-differ' | 'slow' | 'well';
 
 /** A summary of cluster health, in fragments that a view can colour. */
 export interface Verdict {

@@ -1,6 +1,6 @@
 // Tests the allow lists: IPv4 and IPv6 networks, IPv4-mapped addresses and name patterns.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { utf8 } from '../../base/bytes.ts';
 import { Admission } from './admission.ts';
@@ -84,10 +84,10 @@ describe('names', () => {
 		expect(allows(['other', pattern], name)).toBe(allowed);
 	});
 
-	it('agrees with the regular expression that the pattern stands for', () => {
+	it('agrees with the regular expression that the pattern stands for', async () => {
 		const text = fc.string({ unit: fc.constantFrom('a', 'b', 'ü'), maxLength: 12 });
 		const pattern = fc.string({ unit: fc.constantFrom('a', 'b', 'ü', '*', '?'), minLength: 1, maxLength: 8 });
-		fc.assert(
+		await fc.assert(
 			fc.property(pattern, text, (glob, name) => {
 				const expression = new RegExp(`^${glob.replaceAll('*', '.*').replaceAll('?', '.')}$`, 'u');
 				expect(allows([glob], name)).toBe(expression.test(name));

@@ -1,7 +1,7 @@
 // Tests the broadcast queue (SWIM §4.1): priority, retransmit limit and packet size.
 
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { utf8 } from '../../base/bytes.ts';
 import { utf8Text } from '../../base/index.ts';
@@ -161,8 +161,8 @@ describe('the packet', () => {
 		expect(drain(queue).names).toEqual(['b', 'c']);
 	});
 
-	it('never exceeds its size limit', () => {
-		fc.assert(
+	it('never exceeds its size limit', async () => {
+		await fc.assert(
 			fc.property(
 				fc.integer({ min: 508, max: 1_400 }),
 				fc.array(fc.integer({ min: 3, max: 700 }), { maxLength: 40 }),

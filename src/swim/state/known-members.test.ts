@@ -1,5 +1,5 @@
 // Tests that bulk loading members is equivalent to inserting them one by one.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { utf8 } from '../../base/bytes.ts';
 import { State } from '../member.ts';
@@ -60,16 +60,16 @@ const names = fc.uniqueArray(
 const name = fc.integer({ min: 0, max: 99 }).map((i) => `n${i}`);
 
 describe('preloaded members', () => {
-	it('match individually inserted members, with or without the local node among them', () => {
-		fc.assert(
+	it('match individually inserted members, with or without the local node among them', async () => {
+		await fc.assert(
 			fc.property(names, name, (all, self) => {
 				expectSame(takenOver(self, all), inserted(self, all), [...all, self, 'nobody']);
 			}),
 		);
 	});
 
-	it('can be added and removed afterwards like other members', () => {
-		fc.assert(
+	it('can be added and removed afterwards like other members', async () => {
+		await fc.assert(
 			fc.property(names, name, fc.array(name, { maxLength: 30 }), (all, self, changes) => {
 				const [table, expected] = [takenOver(self, all), inserted(self, all)];
 				for (const changed of changes) {

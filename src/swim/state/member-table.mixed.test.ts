@@ -1,5 +1,5 @@
 // Tests the member table against a plain Map as the reference model.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { slowIt } from '../../../test/support/slow.ts';
 import { ByteRange, utf8 } from '../../base/bytes.ts';
@@ -74,8 +74,8 @@ function expectSame(table: MemberTable, model: ReadonlyMap<string, Known>, names
 }
 
 describe('MemberTable', () => {
-	slowIt('matches a Map through collisions, removals, reused slots and growth', () => {
-		fc.assert(
+	slowIt('matches a Map through collisions, removals, reused slots and growth', async () => {
+		await fc.assert(
 			fc.property(fc.array(step, { maxLength: 150 }), (steps) => {
 				const table = new MemberTable();
 				const model = new Map<string, Known>();

@@ -1,5 +1,5 @@
 // Tests that the view digest depends only on the member records.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ipBytes } from '../../base/address.ts';
 import { utf8 } from '../../base/bytes.ts';
@@ -42,8 +42,8 @@ describe('the view digest', () => {
 		expect(sums.digest).toEqual({ a: xxHash32(record), b: xxHash32(record, 0x9e3779b9) });
 	});
 
-	it('does not depend on insertion order', () => {
-		fc.assert(
+	it('does not depend on insertion order', async () => {
+		await fc.assert(
 			fc.property(
 				fc
 					.array(member, { maxLength: 10 })
@@ -61,8 +61,8 @@ describe('the view digest', () => {
 		);
 	});
 
-	it('excludes removed members', () => {
-		fc.assert(
+	it('excludes removed members', async () => {
+		await fc.assert(
 			fc.property(fc.array(member, { maxLength: 6 }), member, (members, gone) => {
 				const sums = new DigestSums();
 				for (const { name, incarnation } of members) sums.add(identity(name), incarnation);

@@ -1,7 +1,7 @@
 // What the generated calls of gRPC and HTTP have in common.
 
 import assert from 'node:assert/strict';
-import type fc from 'fast-check';
+import type * as fc from 'fast-check';
 import type { Servers } from './servers.ts';
 
 export interface Call {

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { connect, type IncomingHttpHeaders } from 'node:http2';
 import type { MethodDefinition } from '@grpc/grpc-js';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { FLIGHT, HEALTH, reflectionProtocol } from '../../../agent/flight/protocols.ts';
 import { loadProtocol } from '../../../agent/flight/services.ts';
 import { ACTIONS, STATUS_NAMES } from '../../../src/serve/actions/index.ts';

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { connect } from 'node:net';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ACTIONS } from '../../../src/serve/actions/index.ts';
 import { ROUTES } from '../../../src/serve/http/app.ts';
 import { PLAYBACK_PATH } from '../../../src/serve/http/playback.ts';

@@ -1,6 +1,6 @@
 // The property of the status API and the HTTP service: each request gets a result or a clear error, and nothing throws.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Call, Endpoint } from './call.ts';
 import { GRPC_ENDPOINTS } from './grpc-calls.ts';
 import { HTTP_ENDPOINTS } from './http-calls.ts';
@@ -16,10 +16,10 @@ export const ENDPOINTS: readonly Endpoint[] = [...GRPC_ENDPOINTS, ...HTTP_ENDPOI
 
 /** Rejects with the first call that fails. It is not shrunk, because the calls before it have changed the node. */
 export function checkEndpoint(endpoint: Endpoint, { ports }: Servers, roundSeed: number): Promise<void> {
-	const property = fc.asyncProperty(endpoint.calls, (call) => answered(call, ports));
+	const property = fc.property(endpoint.calls, (call) => answered(call, ports));
 	// With one seed, all endpoints would get the same values and headers.
 	const seed = roundSeed * ENDPOINTS.length + ENDPOINTS.indexOf(endpoint);
-	return fc.assert(property, { seed, numRuns: ROUND_REQUESTS, endOnFailure: true, includeErrorInReport: true });
+	return fc.assert(property, { seed, numRuns: ROUND_REQUESTS, endOnFailure: true });
 }
 
 /** The servers run in this process, so an exception that would end an agent fails the call that has caused it. */

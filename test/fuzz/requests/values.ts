@@ -1,6 +1,6 @@
 // Generates texts and JSON for requests: valid values, so that an action gets past its first check, and invalid ones.
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CHECK_IDS } from '../../../src/serve/doctor/index.ts';
 
 /** The names of the members, which are also their tags. The first one serves the requests. */

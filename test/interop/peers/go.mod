@@ -1,6 +1,6 @@
 module longbow-mesh/test/interop/peers
 
-go 1.26.0
+go 1.27.0
 
 tool github.com/hashicorp/serf/cmd/serf
 

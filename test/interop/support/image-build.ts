@@ -14,13 +14,11 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { hasPackages } from '../../support/test-packages.ts';
 
 const CONTEXT = fileURLToPath(new URL('../../..', import.meta.url));
 const BASE = 'docker.io/library/node:26-bookworm-slim';
 const TAG = 'longbow:test';
 const BUSYBOX = '/bin/busybox';
-const NODE = join(CONTEXT, 'test/tools/node_modules/node-26/bin/node');
 
 /** Programs and the Debian package of each. */
 const TOOLS = { buildah: 'buildah', umoci: 'umoci', runc: 'runc', dnsmasq: 'dnsmasq-base', tini: 'tini' };
@@ -50,7 +48,7 @@ export function imageToolsPresent(): boolean {
 	const missing = Object.entries(TOOLS).filter(([tool]) => spawnSync(tool, ['--version']).error !== undefined);
 	const packages = missing.map(([, debianPackage]) => debianPackage);
 	if (!existsSync(BUSYBOX)) packages.push('busybox-static');
-	if (packages.length === 0) return hasPackages('the image', 'node-26');
+	if (packages.length === 0) return true;
 	const complaint = `the image needs Debian's ${packages.join(', ')}`;
 	if (process.env.CI === 'true') throw new Error(complaint);
 	console.warn(`NOT CHECKED: ${complaint}`);
@@ -112,14 +110,14 @@ function makeBase(directory: string): void {
 	}
 	const put = (source: string, target = source): void =>
 		cpSync(realpathSync(source), join(directory, target), { recursive: true });
-	put(NODE, 'usr/local/bin/node');
+	put(process.execPath, 'usr/local/bin/node');
 	put(join(output('npm', ['root', '--global']).trim(), 'npm'), 'usr/local/lib/node_modules/npm');
 	symlinkSync('../lib/node_modules/npm/bin/npm-cli.js', join(directory, 'usr/local/bin/npm'));
 	// Node's own libraries, and those of the native code that bundles the dashboard.
 	const bundler = join(CONTEXT, 'node_modules/@rolldown');
 	const bindings = readdirSync(bundler, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.node'));
 	const native = bindings.map((path) => join(bundler, path));
-	for (const [library] of output('ldd', [NODE, ...native]).matchAll(/(?<=\s)\/\S+(?=\s\()/g)) {
+	for (const [library] of output('ldd', [process.execPath, ...native]).matchAll(/(?<=\s)\/\S+(?=\s\()/g)) {
 		mkdirSync(join(directory, dirname(library)), { recursive: true });
 		put(library);
 	}

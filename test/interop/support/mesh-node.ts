@@ -110,7 +110,7 @@ process.on('message', (request: NodeRequest) => {
 			(error: unknown) => reply({ type: 'failed', id, message: String(error) }),
 		)
 		.finally(() => {
-			if (request.type === 'leave') process.disconnect();
+			if (request.type === 'leave') process.disconnect?.();
 		});
 });
 reply({ type: 'ready', address: mesh.address });

@@ -138,7 +138,7 @@ interface PromiseWithResolvers {
 }
 type WithoutId<T> = T extends unknown ? Omit<T, 'id'> : never;
 
-/** Bundles the child program for Node.js 20. */
+/** Bundles the child program. */
 async function compile(): Promise<string> {
 	const outfile = join(root, 'node_modules/.cache/interop/mesh-node.mjs');
 	await build({
@@ -149,7 +149,7 @@ async function compile(): Promise<string> {
 		packages: 'external',
 		format: 'esm',
 		platform: 'node',
-		target: 'node20.19',
+		target: 'node26',
 		sourcemap: 'inline',
 		logLevel: 'warning',
 	});

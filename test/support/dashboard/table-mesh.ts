@@ -126,7 +126,7 @@ class Table {
 	/** Records one second of probes. RTT depends on the zone, with a few outliers. */
 	probe(): void {
 		const { source } = this;
-		for (let probes = 0; probes < PROBES_PER_SECOND; ) {
+		for (let probes = 0; probes < PROBES_PER_SECOND;) {
 			const at = (this.#probed++ * 7) % this.#members.length;
 			const member = this.#members[at] as Member;
 			if (at === SELF) continue;

@@ -12,7 +12,7 @@ const TIMERS = new URL('../timers.ts', import.meta.url).href;
 const CACHE = fileURLToPath(new URL('../../../node_modules/.cache/native/', import.meta.url));
 const OPTIONS = {
 	loader: 'ts',
-	target: 'node20.19',
+	target: 'node26',
 	tsconfigRaw: { compilerOptions: { verbatimModuleSyntax: true } },
 	sourcemap: 'inline',
 	sourcesContent: false,

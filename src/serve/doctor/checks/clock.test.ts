@@ -38,7 +38,7 @@ async function reportOf(oneSocketReason: OneSocketReason, p99Ms: number) {
 it.each([
 	['option', 'udpSockets is 1', 'LONGBOW_GOSSIP_UDP_SOCKETS=16'],
 	['system', 'only Linux', 'run this node on Linux'],
-	['runtime', 'Node.js 22.12 or later', 'a current version of Node.js'],
+	['runtime', 'Bun and Deno', 'run this node on Node.js'],
 	['nodes', 'only 4 nodes of a process', 'at most 4 nodes'],
 	['bind', 'could not bind more', 'restart this node'],
 ] as const)('says why a node with long turns has one socket, and what to do: %s', async (reason, cause, remedy) => {

@@ -1,6 +1,6 @@
 module longbow-mesh/test/support/peers/memberlist
 
-go 1.25.0
+go 1.27.0
 
 require (
 	github.com/hashicorp/go-metrics v0.7.0

@@ -1,4 +1,4 @@
-// The package on newer versions of Node.js than the one that runs the tests.
+// The package under the flags that make Node.js strict: `--throw-deprecation` and `--permission`.
 
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -6,12 +6,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { startAgentProcess } from '../support/agent-process.ts';
 import { cli } from '../support/cli.ts';
-import { hasPackages } from '../support/test-packages.ts';
 import { until } from '../support/until.ts';
-import { type InstalledPackage, installPackage, repository } from './installed.ts';
-
-const VERSIONS = ['node-24', 'node-26'];
-const programOf = (version: string): string => join(repository, 'test/tools/node_modules', version, 'bin/node');
+import { type InstalledPackage, installPackage } from './installed.ts';
 
 const MEET = `
 async function meet({ createMesh }) {
@@ -25,7 +21,7 @@ async function meet({ createMesh }) {
 }
 `;
 
-describe.runIf(hasPackages('the package on newer versions of Node.js', ...VERSIONS))('the package', () => {
+describe('the package', () => {
 	let installed: InstalledPackage;
 	beforeAll(() => {
 		installed = installPackage();
@@ -33,62 +29,57 @@ describe.runIf(hasPackages('the package on newer versions of Node.js', ...VERSIO
 	afterAll(() => installed?.[Symbol.dispose]());
 
 	/** Runs a script with `--throw-deprecation`, so that using a deprecated Node.js API fails the test. */
-	const run = (version: string, file: string, code: string, flags: readonly string[] = []): string => {
+	const run = (file: string, code: string, flags: readonly string[] = []): string => {
 		writeFileSync(join(installed.project, file), code);
 		const args = ['--throw-deprecation', ...flags, file];
-		return execFileSync(programOf(version), args, { cwd: installed.project, encoding: 'utf8', timeout: 30_000 });
+		return execFileSync(process.execPath, args, { cwd: installed.project, encoding: 'utf8', timeout: 30_000 });
 	};
 
-	it.each(VERSIONS)('%s: two nodes form a cluster, with both import and require', (version) => {
-		expect(run(version, 'meet.mjs', `import * as entryPoint from 'longbow-mesh';${MEET}await meet(entryPoint);`)).toBe(
-			'a,b\n',
-		);
-		expect(run(version, 'meet.cjs', `${MEET}meet(require('longbow-mesh'));`)).toBe('a,b\n');
+	it('two nodes form a cluster, with both import and require', () => {
+		expect(run('meet.mjs', `import * as entryPoint from 'longbow-mesh';${MEET}await meet(entryPoint);`)).toBe('a,b\n');
+		expect(run('meet.cjs', `${MEET}meet(require('longbow-mesh'));`)).toBe('a,b\n');
 	});
 
 	it('names the missing --allow-net flag under the permission model', () => {
 		const code = `import { createMesh } from 'longbow-mesh'; await createMesh().catch((error) => console.log(error.message));`;
 		const flags = ['--permission', '--allow-fs-read=*'];
-		expect(run('node-26', 'denied.mjs', code, flags)).toMatch(
+		expect(run('denied.mjs', code, flags)).toMatch(
 			/^UDP \S+ cannot be bound: with --permission, Node.js needs --allow-net too\n$/,
 		);
 	});
 
-	it.each([
-		['node-24', []],
-		['node-26', ['--allow-net']],
-	])('%s: writes its state and journal under the permission model, which disables fsync', (version, network) => {
-		const data = join(installed.project, version);
+	it('writes its state and journal under the permission model, which disables fsync', () => {
+		const data = join(installed.project, 'data');
 		mkdirSync(data);
-		const flags = ['--permission', ...network, `--allow-fs-read=${installed.project}`, `--allow-fs-write=${data}`];
+		const flags = ['--permission', '--allow-net', `--allow-fs-read=${installed.project}`, `--allow-fs-write=${data}`];
 		const code = `import { createMesh } from 'longbow-mesh';
-			const files = { stateDir: '${version}', journal: { path: '${version}/node.lbj' } };
+			const files = { stateDir: 'data', journal: { path: 'data/node.lbj' } };
 			const onWarning = ({ message }) => console.log(message);
 			for (const label of ['first', 'second'])
 				await (await createMesh({ ...files, label, port: 0, bindHost: '127.0.0.1', onWarning })).leave();`;
-		expect(run(version, 'permitted.mjs', code, flags)).toBe('');
+		expect(run('permitted.mjs', code, flags)).toBe('');
 		expect(readdirSync(data).sort()).toEqual(['node.lbj', 'node.lbj.old', 'state.json']);
 		expect(JSON.parse(readFileSync(join(data, 'state.json'), 'utf8'))).toMatchObject({ label: 'second' });
 	});
 
-	it.each(VERSIONS)('%s: an agent joins, serves HTTP and leaves gracefully', async (version) => {
+	it('an agent joins, serves HTTP and leaves gracefully', async () => {
 		const first = await startAgentProcess('oldest');
 		try {
 			const env = { NODE_OPTIONS: '--throw-deprecation' };
-			const second = await startAgentProcess(version, { node: programOf(version), join: [first.gossip], env });
+			const second = await startAgentProcess('newest', { join: [first.gossip], env });
 			const sees = async (state: string): Promise<string> => {
 				const { out } = await cli(['members', '--addr', first.status, '--state', state, '--output', 'name']);
 				return out.trim();
 			};
-			await until('both are alive', async () => (await sees('alive')) === `${version}\noldest`);
+			await until('both are alive', async () => (await sees('alive')) === 'newest\noldest');
 			const { out } = await cli(['info', '--addr', second.status]);
-			expect(out).toContain(version);
+			expect(out).toContain('newest');
 			const statusOf = async (path: string): Promise<number> => (await fetch(`http://${second.metrics}${path}`)).status;
 			// An agent is a member before it is ready.
 			await until('it is ready', async () => (await statusOf('/readyz')) === 200);
 			for (const path of ['/', '/metrics']) expect(await statusOf(path)).toBe(200);
 			second.child.kill('SIGTERM');
-			await until('the first agent has received the leave', async () => (await sees('left')) === version);
+			await until('the first agent has received the leave', async () => (await sees('left')) === 'newest');
 			await second.end();
 			expect(second.child.exitCode).toBe(0);
 		} finally {

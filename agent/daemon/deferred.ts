@@ -1,9 +1,0 @@
-// A promise that is settled from outside (`Promise.withResolvers` needs Node 22).
-
-export function deferred<T>(): { readonly promise: Promise<T>; readonly resolve: (value: T) => void } {
-	let resolve: (value: T) => void = () => undefined;
-	const promise = new Promise<T>((settle) => {
-		resolve = settle;
-	});
-	return { promise, resolve };
-}
