@@ -100,6 +100,35 @@ describe('a node whose seed is gone rejoins through its stored members before it
 		}),
 	);
 
+	// Unlike a member that is alone, those of a cluster try their seed only twice in a reconnect interval.
+	it.each([0, 5_000, 10_000])('with a long reconnect interval, and a restart after %i ms more', (laterMs) =>
+		runCluster({}, async (cluster) => {
+			const options = { seeds: [PROD], discovery: [], reconnectIntervalMs: 30_000 };
+			const seed = await cluster.start({ name: 'prod', ip: PROD, stateDir: 'state', ...options });
+			for (const name of ['a', 'b']) await cluster.start({ name, ...options });
+			await cluster.sleep(5_000 + laterMs);
+			await seed.leave();
+			await disk(cluster, 'prod').write(withoutOrigin((await disk(cluster, 'prod').read())!));
+			const node = await cluster.restart('prod');
+			await node.ready();
+			expect(names(node)).toBe('a b prod');
+		}),
+	);
+
+	it('but is ready alone after 33 s, however long that interval is', () =>
+		runCluster({}, async (cluster) => {
+			const options = { seeds: [PROD], discovery: [], reconnectIntervalMs: 3_600_000 };
+			const seed = await cluster.start({ name: 'prod', ip: PROD, stateDir: 'state', ...options });
+			const other = await cluster.start({ name: 'other', ...options });
+			await cluster.sleep(5_000);
+			await seed.leave();
+			await other.leave();
+			await disk(cluster, 'prod').write(withoutOrigin((await disk(cluster, 'prod').read())!));
+			const startedAt = cluster.now;
+			await (await cluster.restart('prod')).ready();
+			expect(Math.round((cluster.now - startedAt) / 1_000)).toBe(33);
+		}));
+
 	it.each<[string, Options]>([
 		['no seeds', seeds()],
 		['the seed of another cluster', seeds(STAGE)],

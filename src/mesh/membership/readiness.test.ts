@@ -48,6 +48,7 @@ class Node {
 			search: { hasUntried: false, isAmongNewMembers: false, isReceiving: false, awaitedPeers: [] },
 			standsForSelf: () => false,
 			hasOtherSources: false,
+			reconnectMs: () => 0,
 			missingHost: () => undefined,
 			rejections: { isRejected: false, check: () => undefined },
 			awaitsListing: () => {
