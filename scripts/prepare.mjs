@@ -4,10 +4,7 @@
 import { fileURLToPath } from 'node:url';
 import { isBuilt } from './build-inputs.mjs';
 
-// `npm pack` of npm 10 runs this script in spite of --ignore-scripts.
-const isIgnored = process.env.npm_command === 'pack' && process.env.npm_config_ignore_scripts === 'true';
-if (!isIgnored && !isBuilt(fileURLToPath(new URL('..', import.meta.url))))
-	await import('./bundle.mjs').catch(explainMissingPackage);
+if (!isBuilt(fileURLToPath(new URL('..', import.meta.url)))) await import('./bundle.mjs').catch(explainMissingPackage);
 
 /** @param {NodeJS.ErrnoException} error */
 function explainMissingPackage(error) {

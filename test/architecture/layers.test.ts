@@ -19,7 +19,7 @@ const DIRECTORIES = ['src', 'agent', 'dashboard'];
 
 function cruise(directory: string): Report {
 	const args = ['--config', CONFIG, '--output-type', 'json', ...DIRECTORIES];
-	return toolReport('dependency-cruiser/bin/dependency-cruise.mjs', args, directory) as Report;
+	return toolReport('dependency-cruiser/bin/dependency-cruiser.mjs', args, directory) as Report;
 }
 
 /** A file, its forbidden import, and the rule that must report it. */

@@ -1,5 +1,6 @@
 // A real-time test runs again after a timeout or a failed set-up, and never after a broken guarantee.
 import { spawnSync } from 'node:child_process';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import config from '../../vitest.config.ts';
@@ -7,9 +8,19 @@ import { repository } from './tree.ts';
 
 it('retries only the failures that say nothing about the code under test', () => {
 	const vitest = join(repository, 'node_modules/vitest/vitest.mjs');
-	const args = ['run', '--config', 'test/architecture/retry/vitest.config.ts', '--reporter=json'];
-	const { stdout } = spawnSync(process.execPath, [vitest, ...args], { cwd: repository, encoding: 'utf8' });
-	const results: { title: string; status: string }[] = JSON.parse(stdout).testResults[0].assertionResults;
+	const report = join(repository, 'node_modules/.cache/test-reports/retry.json');
+	rmSync(report, { force: true });
+	const args = [
+		'run',
+		'--config',
+		'test/architecture/retry/vitest.config.ts',
+		'--reporter=json',
+		'--outputFile',
+		report,
+	];
+	spawnSync(process.execPath, [vitest, ...args], { cwd: repository });
+	const { testResults } = JSON.parse(readFileSync(report, 'utf8'));
+	const results: { title: string; status: string }[] = testResults[0].assertionResults;
 	expect(Object.fromEntries(results.map(({ title, status }) => [title, status]))).toEqual({
 		'a timeout of the test': 'passed',
 		'a failed set-up': 'passed',

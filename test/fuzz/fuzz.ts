@@ -129,7 +129,7 @@ async function sendRound(roundSeed: number): Promise<boolean> {
 		for (const endpoint of ENDPOINTS) await checkEndpoint(endpoint, servers, roundSeed);
 		return true;
 	} catch (error) {
-		console.error(`requests: ${String(error)}`);
+		console.error('requests:', error);
 		console.error(`again: npm run fuzz -- --target requests --seed ${roundSeed} --count 1`);
 		return false;
 	} finally {

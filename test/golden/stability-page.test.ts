@@ -10,7 +10,7 @@ it('the package accepts Node.js 26', () => {
 	expect(JSON.parse(read('package.json')).engines.node).toBe('>=26');
 });
 
-it('the declarations are tested with TypeScript 5.4', () => {
-	expect(page).toContain('TypeScript 5.4 or newer');
-	expect(read('test/tools/package.json')).toContain('"typescript-5.4": "npm:typescript@5.4.');
+it('the declarations are tested with TypeScript 5.6', () => {
+	expect(page).toContain('TypeScript 5.6 or newer');
+	expect(read('test/tools/package.json')).toContain('"typescript-5.6": "npm:typescript@5.6.');
 });

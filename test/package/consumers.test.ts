@@ -22,13 +22,13 @@ export const owner = async (): Promise<string | undefined> => (await createMesh(
 export const ring: string | undefined = createHashRing().owner('a');
 export const handler: typeof createHandler = createHandler;
 `;
-	const OLDEST = 'test/tools/node_modules/typescript-5.4/bin/tsc';
+	const OLDEST = 'test/tools/node_modules/typescript-5.6/bin/tsc';
 
 	it.each([
-		['5.4', 'an ES module', 'use.mts', 'nodenext', 'nodenext', OLDEST],
-		['5.4', 'CommonJS', 'use.cts', 'node16', 'node16', OLDEST],
-		['5.4', 'CommonJS with node10 resolution', 'use.cts', 'commonjs', 'node10', OLDEST],
-		['5.4', 'a bundler', 'use.mts', 'esnext', 'bundler', OLDEST],
+		['5.6', 'an ES module', 'use.mts', 'nodenext', 'nodenext', OLDEST],
+		['5.6', 'CommonJS', 'use.cts', 'node16', 'node16', OLDEST],
+		['5.6', 'CommonJS with node10 resolution', 'use.cts', 'commonjs', 'node10', OLDEST],
+		['5.6', 'a bundler', 'use.mts', 'esnext', 'bundler', OLDEST],
 		['current', 'CommonJS', 'use.cts', 'nodenext', 'nodenext', undefined],
 	])('compile with TypeScript %s in %s', (_version, _where, file, module, resolution, compiler) => {
 		const flags = ['--module', module, '--moduleResolution', resolution, '--exactOptionalPropertyTypes'];
@@ -36,7 +36,7 @@ export const handler: typeof createHandler = createHandler;
 	});
 
 	it.each([
-		['5.4', OLDEST],
+		['5.6', OLDEST],
 		['current', undefined],
 	])('follow a map of topics with readable errors, and are unchanged without one, in TypeScript %s', (_, compiler) => {
 		const names = ['typed.ts', 'untyped.ts', 'type-of.ts'];
@@ -50,7 +50,7 @@ export const handler: typeof createHandler = createHandler;
 	});
 
 	it.each([
-		['5.4', OLDEST],
+		['5.6', OLDEST],
 		['current', undefined],
 	])('accept overloads of the message methods in TypeScript %s', (_, compiler) => {
 		const files = ['overloaded.ts', 'type-of.ts'].map((name) => [name, read(`test/package/types/${name}`)]);

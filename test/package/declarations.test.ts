@@ -50,7 +50,7 @@ const OTHER_VALUES = [
 ];
 
 const COMPILERS = [
-	['5.4', 'test/tools/node_modules/typescript-5.4/bin/tsc'],
+	['5.6', 'test/tools/node_modules/typescript-5.6/bin/tsc'],
 	['current', TSC],
 ];
 

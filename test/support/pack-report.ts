@@ -7,7 +7,7 @@ export interface PackReport {
 	readonly files: readonly { readonly path: string }[];
 }
 
-/** npm 10 and 11 print an array of packages, and npm 12 an object with their names as keys. */
+/** npm 11 prints an array of packages, and npm 12 an object with their names as keys. */
 export function packReport(json: string): PackReport {
 	return Object.values<PackReport>(JSON.parse(json))[0]!;
 }

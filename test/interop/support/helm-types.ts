@@ -3,7 +3,7 @@
 import { createRequire } from 'node:module';
 import type { KubeObject } from './helm.ts';
 
-// Installed in test/tools, so it is loaded by path and is untyped.
+// Installed in test/tools and exported only for `import`, so it is loaded by path and is untyped.
 const load = createRequire(new URL('../../tools/package.json', import.meta.url));
 
 /** Kinds of the Prometheus operator, for which no schemas are installed. */
@@ -16,7 +16,7 @@ const OPERATOR_KINDS = ['ServiceMonitor', 'PrometheusRule'];
  */
 export function typeProblems(object: KubeObject): readonly string[] | undefined {
 	if (OPERATOR_KINDS.includes(object.kind)) return undefined;
-	const Model = load(`kubernetes-models/${object.apiVersion}`)[object.kind];
+	const Model = load(`./node_modules/kubernetes-models/${object.apiVersion}/index.js`)[object.kind];
 	if (!Model) return [`no kind ${object.apiVersion} ${object.kind}`];
 	const unread = new Set<string>();
 	const problems: string[] = [];

@@ -12,7 +12,7 @@ import {
 	symlinkSync,
 	writeFileSync,
 } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const CONTEXT = fileURLToPath(new URL('../../..', import.meta.url));
@@ -118,8 +118,9 @@ function makeBase(directory: string): void {
 	const bindings = readdirSync(bundler, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.node'));
 	const native = bindings.map((path) => join(bundler, path));
 	for (const [library] of output('ldd', [process.execPath, ...native]).matchAll(/(?<=\s)\/\S+(?=\s\()/g)) {
-		mkdirSync(join(directory, dirname(library)), { recursive: true });
 		put(library);
+		// The base has no cache of the loader, which then searches only the standard directories.
+		put(library, join('usr/lib', basename(library)));
 	}
 	put('/usr/bin/tini', 'var/cache/tini');
 	writeFileSync(join(directory, 'usr/bin/apt-get'), APT_GET, { mode: 0o755 });
