@@ -38,7 +38,7 @@ const schema = createSchema({
 		},
 	},
 });
-const server = createServer(createYoga({ schema })).listen(0, '127.0.0.1');
+const server = createServer(createYoga({ schema, logging: 'warn' })).listen(0, '127.0.0.1');
 await once(server, 'listening');
 
 serve({
