@@ -142,7 +142,6 @@ export const SECTIONS: readonly Section[] = [
 		columns: ['faulty', 'healthy evicted', 'dead in half of views, s', 'suspect later, %'],
 	}),
 	simulated('week', 200, { smoke: '--members 10 --only join' }),
-	simulated('week --members 1000', 5_000, { name: 'week-1000', smoke: '--members 10 --only join' }),
 	simulated('overload slow', 600, { smoke: '--members 20' }),
 	simulated('overload busy', 100, { name: 'overload-busy', smoke: '--members 20' }),
 	simulated('sim-sizes', 150, { smoke: '--members 10 --seeds 1' }),
