@@ -115,18 +115,41 @@ describe('a node whose seed is gone rejoins through its stored members before it
 		}),
 	);
 
-	it('but is ready alone after 33 s, however long that interval is', () =>
+	const OTHER = '10.1.0.2';
+
+	/** Stops a seed and one more member, and leaves their files as 0.16.0 writes them. */
+	async function stopBoth(cluster: TestCluster, ...more: string[]) {
+		const options = { stateDir: 'state', seeds: [PROD, OTHER, ...more], discovery: [], reconnectIntervalMs: 3_600_000 };
+		const nodes = [
+			await cluster.start({ name: 'prod', ip: PROD, ...options }),
+			await cluster.start({ name: 'other', ip: OTHER, ...options }),
+		];
+		await cluster.sleep(5_000);
+		await Promise.all(nodes.map((node) => node.close()));
+		for (const name of ['prod', 'other'])
+			await disk(cluster, name).write(withoutOrigin((await disk(cluster, name).read())!));
+	}
+
+	it('but is ready alone after 25 s with any interval, and delivers the messages that it has held', () =>
 		runCluster({}, async (cluster) => {
-			const options = { seeds: [PROD], discovery: [], reconnectIntervalMs: 3_600_000 };
-			const seed = await cluster.start({ name: 'prod', ip: PROD, stateDir: 'state', ...options });
-			const other = await cluster.start({ name: 'other', ...options });
-			await cluster.sleep(5_000);
-			await seed.leave();
-			await other.leave();
-			await disk(cluster, 'prod').write(withoutOrigin((await disk(cluster, 'prod').read())!));
+			await stopBoth(cluster);
 			const startedAt = cluster.now;
-			await (await cluster.restart('prod')).ready();
-			expect(Math.round((cluster.now - startedAt) / 1_000)).toBe(33);
+			const node = await cluster.restart('prod');
+			const received: unknown[] = [];
+			node.subscribe('news', (message) => void received.push(message.text()));
+			void node.publish('news', 'early');
+			await node.ready();
+			expect(Math.round((cluster.now - startedAt) / 1_000)).toBe(25);
+			await cluster.sleep(1_000);
+			expect(received).toEqual(['early']);
+		}));
+
+	it('and members that restart together wait only 3 s for a seed that is gone', () =>
+		runCluster({}, async (cluster) => {
+			await stopBoth(cluster, '10.1.0.99');
+			const startedAt = cluster.now;
+			for (const node of [await cluster.restart('prod'), await cluster.restart('other')]) await node.ready();
+			expect(cluster.now - startedAt).toBeLessThan(4_000);
 		}));
 
 	it.each<[string, Options]>([
