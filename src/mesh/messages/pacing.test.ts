@@ -5,11 +5,14 @@ import { expect, it } from 'vitest';
 import type { Scope } from '../runtime/scope.ts';
 import { ComputeTime, Pacing } from './pacing.ts';
 
+type Limits = Partial<Record<'timeoutMs' | 'lastTimeoutMs' | 'deadAfterMs', number>>;
+
 /**
  * In each turn, up to 60 calls start, and then finish one by one. Each computes for `computeMs`, and `otherMs` of other
  * work is spread between them. Resolves to the mean number of calls in a turn.
  */
-async function callsPerTurn(computeMs: number, otherMs: number, lastTimeoutMs = 5_000): Promise<number> {
+async function callsPerTurn(computeMs: number, otherMs: number, limits: Limits = {}): Promise<number> {
+	const { timeoutMs = 5_000, lastTimeoutMs = timeoutMs, deadAfterMs = 5_000 } = limits;
 	let now = 1;
 	const callbacks: (() => void)[] = [];
 	const later = (callback: () => void): unknown => callbacks.push(callback);
@@ -17,11 +20,11 @@ async function callsPerTurn(computeMs: number, otherMs: number, lastTimeoutMs = 
 		timeout: (_: number, callback: () => void) => later(callback),
 		runtime: { clock: { now: () => now }, afterIo: later },
 	};
-	const pacing = new Pacing(scope as unknown as Scope, () => undefined);
+	const pacing = new Pacing(scope as unknown as Scope, deadAfterMs, () => undefined);
 	const time = new ComputeTime();
 	const counts: number[] = [];
 	while (counts.length < 40) {
-		const timing = { timeoutMs: 5_000, calledAt: now, startedAt: now, followsWithdrawal: false };
+		const timing = { timeoutMs, calledAt: now, startedAt: now, followsWithdrawal: false };
 		let count = 0;
 		while (count < 60 && !pacing.isHolding) pacing.noteStart(time, timing, count++);
 		await Promise.resolve().then(() => new Promise((resolve) => nextTick(resolve)));
@@ -44,7 +47,24 @@ it.each([250, 500, 780, 900])('holds no cheap call in a process whose turns have
 });
 
 it('holds no cheap call because one call of such a turn has a short timeout', async () => {
-	expect(await callsPerTurn(0, 500, 1_000)).toBe(60);
+	expect(await callsPerTurn(0, 500, { lastTimeoutMs: 1_000 })).toBe(60);
+});
+
+it.each<[number, Limits]>([
+	[300, { timeoutMs: 1_000 }],
+	[450, { timeoutMs: 1_000 }],
+	[900, { deadAfterMs: 800 }],
+	[3_000, { timeoutMs: 30_000, deadAfterMs: 90_000 }],
+])('holds no cheap call if turns of %i ms do no harm with %o', async (ms, limits) => {
+	expect(await callsPerTurn(0, ms, limits)).toBe(60);
+});
+
+it.each<[number, Limits]>([
+	[10, { timeoutMs: 1_000 }],
+	[20, { timeoutMs: 30_000 }],
+	[20, { timeoutMs: 2_000, deadAfterMs: 90_000 }],
+])('paces calls of %i ms whose turns threaten either limit of %o', async (ms, limits) => {
+	expect(await callsPerTurn(ms, 0, limits)).toBeLessThan(320 / ms);
 });
 
 it('keeps starting cheap calls in a process whose turns have 2 s of other work', async () => {

@@ -31,7 +31,7 @@ it('sends a query again to members that have not acknowledged it', async () => {
 	};
 	const id = seededRandom(1).uint32();
 	const messenger = new SerfMessenger({
-		topics: new Topics(testScope(), {} as Losses, {} as MessageTraces),
+		topics: new Topics(testScope(), {} as Losses, {} as MessageTraces, 5_000),
 		scope: new Scope({ ...testScope().runtime, random: seededRandom(1) }),
 		node: () => node,
 	});
