@@ -80,7 +80,7 @@ export interface Series extends Sample {
 
 export function seriesOf(metric: Metric, observed: Observed): readonly Series[] {
 	const { name } = metric;
-	if (metric.type !== 'histogram') return metric.read(observed).map((sample) => ({ name, ...sample }));
+	if (metric.type !== 'histogram') return metric.read(observed).map(({ labels, value }) => ({ name, labels, value }));
 	const { bounds, classes, sum } = metric.read(observed);
 	let count = 0;
 	const buckets = Array.from(classes, (observations, at) => {
@@ -101,8 +101,9 @@ function textOf(metric: Metric, observed: Observed): string {
 }
 
 function labelText(labels: Sample['labels']): string {
-	const pairs = Object.entries(labels).map(([name, value]) => `${name}="${value.replace(/[\\"\n]/g, escaped)}"`);
-	return pairs.length === 0 ? '' : `{${pairs.join(',')}}`;
+	let text = '';
+	for (const name in labels) text += `,${name}="${labels[name]!.replace(/[\\"\n]/g, escaped)}"`;
+	return text && `{${text.slice(1)}}`;
 }
 
 function escaped(character: string): string {
