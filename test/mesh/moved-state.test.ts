@@ -115,6 +115,28 @@ describe('a node whose seed is gone rejoins through its stored members before it
 		}),
 	);
 
+	it.each([
+		[5_000, 500],
+		[5_000, 1_500],
+		[30_000, 3_000],
+		[30_000, 10_000],
+	])('also if it restarts with another member, at an interval of %i ms and after %i ms more', (interval, laterMs) =>
+		runCluster({}, async (cluster) => {
+			const options = { seeds: [PROD], discovery: [], stateDir: 'state', reconnectIntervalMs: interval };
+			const upgraded = [await cluster.start({ name: 'prod', ip: PROD, ...options })];
+			upgraded.push(await cluster.start({ name: 'a', ...options }));
+			for (const name of ['b', 'c']) await cluster.start({ name, ...options });
+			await cluster.sleep(5_000);
+			await Promise.all(upgraded.map((node) => node.leave()));
+			await cluster.sleep(laterMs);
+			for (const { name } of upgraded)
+				await disk(cluster, name).write(withoutOrigin((await disk(cluster, name).read())!));
+			const nodes = [await cluster.restart('prod'), await cluster.restart('a')];
+			const views = await Promise.all(nodes.map((node) => node.ready().then(() => names(node))));
+			expect(views).toEqual(['a b c prod', 'a b c prod']);
+		}),
+	);
+
 	const OTHER = '10.1.0.2';
 
 	/** Stops a seed and one more member, and leaves their files as 0.16.0 writes them. */

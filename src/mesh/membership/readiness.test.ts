@@ -48,7 +48,8 @@ class Node {
 			search: { hasUntried: false, isAmongNewMembers: false, isReceiving: false, awaitedPeers: [] },
 			standsForSelf: () => false,
 			hasOtherSources: false,
-			reconnectMs: () => 0,
+			awaitsContact: () => false,
+			reconnectMs: 5_000,
 			missingHost: () => undefined,
 			rejections: { isRejected: false, check: () => undefined },
 			awaitsListing: () => {
