@@ -166,6 +166,23 @@ describe('a node whose seed is gone rejoins through its stored members before it
 			expect(received).toEqual(['early']);
 		}));
 
+	it.each([
+		['names', /"(prod|other)"/g, '"$1-before"'],
+		['addresses', /10\.1\.0\./g, '10.8.0.'],
+	])('and members that all return with other %s do not wait', (_, stale, before) =>
+		runCluster({}, async (cluster) => {
+			await stopBoth(cluster);
+			for (const name of ['prod', 'other']) {
+				const file = (await disk(cluster, name).read())!;
+				expect(file).toMatch(stale);
+				await disk(cluster, name).write(file.replace(stale, before));
+			}
+			const startedAt = cluster.now;
+			for (const node of [await cluster.restart('prod'), await cluster.restart('other')]) await node.ready();
+			expect(cluster.now - startedAt).toBeLessThan(1_000);
+		}),
+	);
+
 	it('and members that restart together wait only 3 s for a seed that is gone', () =>
 		runCluster({}, async (cluster) => {
 			await stopBoth(cluster, '10.1.0.99');
