@@ -11,5 +11,5 @@ it.each(seedsOfSuite(30, 1))('seed %i makes no worker ready alone', async (seed)
 
 testMutants({ file: 'host-seed.ts', run: runHostSeed, seeds: 400 }, [
 	['siblings are not the cluster', 'isolated-host-warns', 1, ['siblings?.areOnlyPeers === true', 'false']],
-	['a new worker waits for another host', 'not-ready-alone', 3, ['if (!awaited) return', 'return']],
+	['a new worker waits for another host', 'not-ready-alone', 3, ['if (!awaited && !awaitsContact()) return', 'return']],
 ]);
