@@ -107,7 +107,8 @@ describe('a cluster with Kubernetes discovery', () => {
 			for (const mesh of others) expect(names(mesh)).toBe('longbow-0 longbow-1 longbow-2 longbow-3');
 		});
 		expect(heir.discovery[0]?.addresses).toHaveLength(5);
-		expect(states(events, 'longbow-4').at(-1)).toBe('suspect>dead');
+		// The verdict of another member can arrive before any suspicion.
+		expect(states(events, 'longbow-4').at(-1)).toMatch(/>dead$/);
 		expect(received.filter(({ type }) => type === 'state')).toEqual([]);
 	});
 
