@@ -57,12 +57,16 @@ export class Caller {
 
 	#route(call: Call): void {
 		const { host } = this.#parts;
-		const holders = host.scope.isClosed ? [] : this.#holder.placement.holdersOf(slotOf(call.check.key));
+		const slot = slotOf(call.check.key);
+		const holders = host.scope.isClosed ? [] : this.#holder.placement.holdersOf(slot);
 		const member = this.#choose(holders, call);
 		call.isAtFirst = member === holders[0] && call.failures.length === 0;
 		if (member === undefined) this.#countAlone(call, holders);
 		else if (member === host.mesh.name) this.#countHere(call);
-		else this.#remoteOf(member).ask(call);
+		else {
+			this.#holder.copyBeforeCheck(member, slot, call.check.key);
+			this.#remoteOf(member).ask(call);
+		}
 	}
 
 	/** After the first holder, suspects come last: waiting for each process of a failed host would use up the time. */

@@ -68,6 +68,12 @@ export class Copier {
 		if (this.#changed.size > 0 && this.#senders < REQUESTS_MAX) void this.#run(false);
 	}
 
+	/** Sends the key now if its copy is waiting. */
+	hurryKey(slot: number, key: string): void {
+		if (this.#moving.has(slot)) this.copyKey(slot, key);
+		if (this.#changed.has(key)) this.hurry();
+	}
+
 	end(): void {
 		this.#hasEnded = true;
 	}

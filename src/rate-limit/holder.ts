@@ -59,6 +59,11 @@ export class Holder {
 		if (this.#host.delay.isBusy) for (const copier of this.#copiers.values()) copier.hurry();
 	}
 
+	/** Lets this process's count of the key reach the member before a check does, which would otherwise start at 0. */
+	copyBeforeCheck(member: string, slot: number, key: string): void {
+		this.#copiers.get(member)?.hurryKey(slot, key);
+	}
+
 	/**
 	 * Like `hurryCopies`, for the checks of this process: if it is busy, calls back after the copies of this turn have
 	 * been sent, and otherwise at once.

@@ -106,6 +106,19 @@ describe('a holder that does not reply', () => {
 		});
 		expect(warnings.filter((code) => code.includes('COUNTERS'))).toEqual(['MESH_COUNTERS_UNREACHABLE']);
 	});
+
+	it('is replaced by a holder that gets the count of a process before its next check', () =>
+		runCluster({ onWarning: () => undefined }, async (cluster) => {
+			const [a] = await startCounters(cluster, ['a', 'b', 'c', 'd', 'e']);
+			cluster.partition(['a', 'b'], ['c', 'd', 'e']);
+			await addToEach(a, 3);
+			const reads: Promise<number[]>[] = [];
+			const roster = cluster.node('a').registry('longbow-mesh/counters/login');
+			roster.on('change', () => reads.push(countsOf(a)));
+			await cluster.until(() => statusOf(cluster, 'a').holders.length === 2);
+			await cluster.sleep(100);
+			expect(new Set((await Promise.all(reads)).flat())).toEqual(new Set([3]));
+		}));
 });
 
 it('a reset and a moved end survive the return of a member that has missed them', () =>
