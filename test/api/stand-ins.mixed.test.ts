@@ -31,7 +31,7 @@ testMutants({ file: 'stand-in-seed.ts', run: runStandInSeed, seeds: 150 }, [
 		'a stand-in that has left the group ends its run',
 		'planned-changes-never-overlap',
 		45,
-		['!isDraining && peers.has(name)', '!isDraining'],
+		['!context.isDraining && context.peers.has(name)', '!context.isDraining'],
 	],
 	['a member that lacks a job is passed over', 'job-runs-where-it-can', 5, ['this.#noteLack(job, from);', ';']],
 	[

@@ -1,5 +1,6 @@
 // Decides where a job of `own` runs: on the first member in its ring order that has it and is not backing off.
 
+import type { RingView } from '../../ring/index.ts';
 import type { JobStatus } from '../../status/index.ts';
 import { type Instant, supports } from '../../swim/index.ts';
 import { Batches, type GroupContext, othersOf } from './context.ts';
@@ -37,17 +38,22 @@ export class StandIns {
 	 * Sets the owner of the job, which is the first member that has it, and the owner's back-off. Only an owner has a
 	 * stand-in for its back-off, so at most two members try a failing job.
 	 */
-	place(job: Job): void {
-		const { ring, name } = this.#context;
-		const obstacles = this.#obstacles.get(job);
-		const candidates = obstacles ? this.#candidates(job) : [];
+	place(job: Job, ring: RingView = this.#context.ring): void {
+		// Each change of the ring places all jobs, and even a lookup in an empty map is then noticeable.
+		const obstacles = this.#obstacles.size > 0 && this.#obstacles.get(job);
+		if (!obstacles) {
+			job.assign(ring.owner(job.key));
+			return;
+		}
+		const { lacking, stopped, backOffs } = obstacles;
+		const candidates = this.#candidates(job);
 		const owner = candidates[0] ?? ring.owner(job.key);
-		for (const member of obstacles?.stopped ?? []) if (!candidates.includes(member)) obstacles!.stopped.delete(member);
-		if (obstacles?.lacking.size && candidates[0] && owner !== job.owner && owner !== name)
+		for (const member of stopped) if (!candidates.includes(member)) stopped.delete(member);
+		if (lacking.size > 0 && candidates[0] && owner !== job.owner && owner !== this.#context.name)
 			this.#finds.add(candidates[0], job);
 		job.assign(owner);
-		job.isMissing = owner !== undefined && obstacles?.lacking.has(owner) === true;
-		job.ownerBackOff = owner === undefined ? undefined : obstacles?.backOffs.get(owner);
+		job.isMissing = owner !== undefined && lacking.has(owner);
+		job.ownerBackOff = owner === undefined ? undefined : backOffs.get(owner);
 	}
 
 	/** The member that would run the job without this node. */
@@ -77,6 +83,7 @@ export class StandIns {
 	remove(job: Job): void {
 		this.#obstacles.delete(job);
 		this.#unannounced.delete(job);
+		job.isMissing = false;
 		job.ownerBackOff = undefined;
 	}
 
