@@ -1,15 +1,15 @@
 // When the new owner of a job without a quorum may start it.
 
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { testGroup } from '../../../test/support/job-group.ts';
 import type { GroupContext } from './context.ts';
 import { Departures } from './departures.ts';
 import { HandOver, SETTLE_MS } from './hand-over.ts';
-import type { Job } from './job.ts';
+import { Job } from './job.ts';
 import { StandIns } from './stand-ins.ts';
 
-function handOverOf(context: GroupContext, job: Job): HandOver {
-	const jobs = new Set([job]);
+function handOverOf(context: GroupContext, ...waiting: Job[]): HandOver {
+	const jobs = new Set(waiting);
 	return new HandOver(context, jobs, new Departures(context, new StandIns(context, jobs, () => undefined)));
 }
 
@@ -42,4 +42,17 @@ it('still asks the members if the timeout has passed during a stall of this proc
 	handOver.receive(60_001, 'b', response('idle'));
 	handOver.step(60_001);
 	expect(handOver.isDone(job.term!)).toBe(true);
+});
+
+it.each([
+	['has been handed over', true, ['id', 'later']],
+	['has only been held for a second', false, ['id']],
+])('asks for the other waiting jobs only if it saves a round: the first %s', (_, isHandedOver, ids) => {
+	const { context, job } = testGroup(['b']);
+	const later = new Job({ context, changed: () => undefined }, { id: 'later', key: 'later', run: () => undefined });
+	later.hold(20);
+	if (isHandedOver) context.handedOver.add(30, job.id);
+	const send = vi.spyOn(context, 'send');
+	handOverOf(context, job, later).step(isHandedOver ? 30 : SETTLE_MS);
+	expect(send.mock.calls.flatMap(([, , jobs]) => Array.from(jobs, ({ id }) => id))).toEqual(ids);
 });
