@@ -9,7 +9,8 @@ import type { Slot } from './member-table.ts';
 /** Time for the announcement of a leave to reach all members, before gossip about it may begin. */
 const ANNOUNCEMENT_MS = 5;
 
-interface Broadcast {
+interface Broadcast<Key> {
+	readonly key: Key;
 	readonly bytes: Uint8Array;
 	readonly queuedAt: Instant;
 	/** It is not sent before this time. */
@@ -42,29 +43,34 @@ export function disseminationMs(config: Config, liveMembers: number): number {
  * keys. Tier t holds the messages that have been sent t times, oldest first.
  */
 class Tiers<Key> {
-	readonly #tiers: Map<Key, Broadcast>[] = [];
-	readonly #tierOf = new Map<Key, number>();
+	readonly #tiers: Set<Broadcast<Key>>[] = [];
+	readonly #byKey = new Map<Key, Broadcast<Key>>();
 	readonly #onSent: ((transmits: number) => void) | undefined;
-	size = 0;
 
 	/** `onSent` is called for each message that is sent, with the number of earlier transmissions. */
 	constructor(onSent?: (transmits: number) => void) {
 		this.#onSent = onSent;
 	}
 
+	get size(): number {
+		return this.#byKey.size;
+	}
+
 	has(key: Key): boolean {
-		return this.#tierOf.has(key);
+		return this.#byKey.has(key);
 	}
 
 	put(key: Key, bytes: Uint8Array, queuedAt: Instant, delayMs = 0): void {
 		this.delete(key);
-		this.#place(key, { bytes, queuedAt, dueAt: queuedAt + delayMs, transmits: 0 });
+		const broadcast = { key, bytes, queuedAt, dueAt: queuedAt + delayMs, transmits: 0 };
+		this.#byKey.set(key, broadcast);
+		this.#tierOf(broadcast).add(broadcast);
 	}
 
 	/** When the oldest message was queued; Infinity when the queue is empty. */
 	get oldestAt(): Instant {
 		let oldest = Number.POSITIVE_INFINITY;
-		for (const tier of this.#tiers) for (const { queuedAt } of tier.values()) oldest = Math.min(oldest, queuedAt);
+		for (const { queuedAt } of this.#byKey.values()) oldest = Math.min(oldest, queuedAt);
 		return oldest;
 	}
 
@@ -76,57 +82,52 @@ class Tiers<Key> {
 
 	/** The keys of the messages that have never been sent. */
 	get unsent(): Key[] {
-		return [...(this.#tiers[0]?.keys() ?? [])];
+		return Array.from(this.#tiers[0] ?? [], ({ key }) => key);
 	}
 
 	/** Drops the oldest of the messages that have been sent most often. */
 	dropOne(): void {
-		const [key] = this.#tiers.findLast(({ size }) => size > 0)!.keys();
-		this.delete(key!);
+		const [oldest] = this.#tiers.findLast(({ size }) => size > 0)!;
+		this.delete(oldest!.key);
 	}
 
 	/** Puts a message that has never been sent before all others. */
 	moveToFront(key: Key): void {
-		const broadcast = this.#tiers[0]?.get(key);
-		if (broadcast) this.#tiers[0] = new Map([[key, broadcast], ...this.#tiers[0]!]);
+		const broadcast = this.#byKey.get(key);
+		if (broadcast?.transmits === 0) this.#tiers[0] = new Set([broadcast, ...this.#tierOf(broadcast)]);
 	}
 
 	delete(key: Key): void {
-		const tier = this.#tierOf.get(key);
-		if (tier === undefined) return;
-		this.#tiers[tier]!.delete(key);
-		this.#tierOf.delete(key);
-		this.size--;
+		const broadcast = this.#byKey.get(key);
+		if (broadcast === undefined) return;
+		this.#tierOf(broadcast).delete(broadcast);
+		this.#byKey.delete(key);
 	}
 
 	/** Adds up to `max` messages to the packet, those with the fewest transmissions first. */
-	drain(packet: PacketWriter, max: number, limit: number, spareBytes: number, now: Instant): number {
-		let taken = 0;
-		const sent: [Key, Broadcast][] = [];
+	drain(packet: PacketWriter, max: number, limit: number, spareBytes: number, now: Instant): void {
+		const sent: Broadcast<Key>[] = [];
 		for (const tier of this.#tiers) {
-			for (const [key, broadcast] of tier) {
-				if (taken === max) break;
+			for (const broadcast of tier) {
+				if (sent.length === max) break;
 				if (broadcast.dueAt > now) continue;
 				if (broadcast.bytes.length > packet.room - (packet.parts > 0 ? spareBytes : 0)) continue;
 				packet.message(broadcast.bytes);
-				sent.push([key, broadcast]);
-				taken++;
+				sent.push(broadcast);
 			}
 		}
-		for (const [key, broadcast] of sent) {
-			this.delete(key);
+		for (const broadcast of sent) {
+			this.#tierOf(broadcast).delete(broadcast);
 			this.#onSent?.(broadcast.transmits);
 			broadcast.transmits++;
-			if (broadcast.transmits < limit) this.#place(key, broadcast);
+			if (broadcast.transmits < limit) this.#tierOf(broadcast).add(broadcast);
+			else this.#byKey.delete(broadcast.key);
 		}
-		return taken;
 	}
 
-	#place(key: Key, broadcast: Broadcast): void {
-		while (this.#tiers.length <= broadcast.transmits) this.#tiers.push(new Map());
-		this.#tiers[broadcast.transmits]!.set(key, broadcast);
-		this.#tierOf.set(key, broadcast.transmits);
-		this.size++;
+	#tierOf({ transmits }: Broadcast<Key>): Set<Broadcast<Key>> {
+		this.#tiers[transmits] ??= new Set();
+		return this.#tiers[transmits];
 	}
 }
 
