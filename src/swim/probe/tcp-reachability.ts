@@ -102,15 +102,13 @@ export class TcpReachability {
 	/** All other longbow-mesh nodes in a small mesh; otherwise the member's successors or predecessors by name hash. */
 	#closest(slot: Slot, side: 1 | -1): Slot[] {
 		const { table } = this.#context;
-		const { nameHash } = table.identity(slot);
-		const distance = (other: Slot): number => ((table.identity(other).nameHash - nameHash) * side) >>> 0;
+		const order = table.inHashOrder();
+		const start = order.indexOf(slot);
 		const limit = table.live > SMALL_MESH ? WITNESSES : SMALL_MESH;
 		const closest: Slot[] = [];
-		for (let other = 0; other < table.slots; other++) {
-			if (other === slot || !table.isLive(other) || table.identity(other).extension === 0) continue;
-			if (closest.length === limit && distance(other) >= distance(closest[limit - 1]!)) continue;
-			closest.push(other);
-			closest.sort((a, b) => distance(a) - distance(b)).splice(limit);
+		for (let distance = 1; distance < order.length && closest.length < limit; distance++) {
+			const other = order.at((start + side * distance) % order.length)!;
+			if (table.isLive(other) && table.identity(other).extension > 0) closest.push(other);
 		}
 		return closest;
 	}
