@@ -2,7 +2,7 @@
 
 import { type Instant, State } from '../member.ts';
 import type { Context } from '../state/context.ts';
-import { Contact, type Slot } from '../state/member-table.ts';
+import { Contact, NO_SLOT, type Slot } from '../state/member-table.ts';
 import type { Stalls } from '../state/stalls.ts';
 import type { Streams } from '../streams/streams.ts';
 import type { Watches } from './watches.ts';
@@ -103,12 +103,15 @@ export class TcpReachability {
 	#closest(slot: Slot, side: 1 | -1): Slot[] {
 		const { table } = this.#context;
 		const order = table.inHashOrder();
-		const start = order.indexOf(slot);
+		const hashAt = (place: number): number | undefined => table.identities[order[place] ?? NO_SLOT]?.nameHash;
+		let start = order.indexOf(slot);
+		// Members with the same hash are the closest on both sides, because each view may order them differently.
+		while (hashAt(start - side) === table.identity(slot).nameHash) start -= side;
 		const limit = table.live > SMALL_MESH ? WITNESSES : SMALL_MESH;
 		const closest: Slot[] = [];
-		for (let distance = 1; distance < order.length && closest.length < limit; distance++) {
+		for (let distance = 0; distance < order.length && closest.length < limit; distance++) {
 			const other = order.at((start + side * distance) % order.length)!;
-			if (table.isLive(other) && table.identity(other).extension > 0) closest.push(other);
+			if (other !== slot && table.isLive(other) && table.identity(other).extension > 0) closest.push(other);
 		}
 		return closest;
 	}
