@@ -138,7 +138,8 @@ describe.runIf(hasChromium)('in a browser', () => {
 	it('has only the pages for users in its navigation', async () => {
 		const { page, context } = await visit(browser, urlOf('docs/README.md').href);
 		const parts = page.locator('#tsd-nav-container > li > details > summary');
-		await expect.poll(() => parts.allInnerTexts()).toEqual(expect.arrayContaining(['Guide', 'Services', 'Operating']));
+		await parts.first().waitFor({ state: 'attached' });
+		expect(await parts.allInnerTexts()).toEqual(expect.arrayContaining(['Guide', 'Services', 'Operating']));
 		expect(await parts.allInnerTexts()).not.toContain(UNLISTED);
 		await context.close();
 	}, 120_000);
