@@ -12,6 +12,14 @@ function witnessesOf(context: Context, slot: number) {
 	return new TcpReachability(context, {} as Streams, {} as Stalls, {} as Watches).witnessesOf(slot);
 }
 
+function watchedBy(context: Context) {
+	const watched: number[] = [];
+	const watches = { update: (slots: readonly number[]): void => void watched.push(...slots) };
+	const streams = { ping: () => undefined };
+	new TcpReachability(context, streams as unknown as Streams, {} as Stalls, watches as Watches).checkMembers();
+	return watched;
+}
+
 it('selects the next three live longbow-mesh nodes by name hash', () => {
 	const node = new TestView(20);
 	node.accuse('dead', 3, 1);
@@ -22,6 +30,18 @@ it('selects the next three live longbow-mesh nodes by name hash', () => {
 		const distance = (other: number) => (table.identity(other).nameHash - table.identity(slot).nameHash) >>> 0;
 		const others = nodes.filter((other) => other !== slot).sort((a, b) => distance(a) - distance(b));
 		expect(witnessesOf(node.context, slot)).toEqual(others.slice(0, 3));
+	}
+});
+
+it('watches exactly the members whose witness it is', () => {
+	for (let size = 10; size <= 40; size++) {
+		const node = new TestView(size);
+		node.accuse('dead', 3, 1);
+		const { context } = node;
+		const nodes = [...Array(size).keys()].filter((slot) => slot !== 3);
+		const witnessed = nodes.filter((slot) => witnessesOf(context, slot).includes(context.self));
+		expect(witnessed).toHaveLength(3);
+		expect(new Set(watchedBy(context))).toEqual(new Set(witnessed));
 	}
 });
 
